@@ -1,7 +1,7 @@
 //! A target without tests or doctests turns them off in its `Cargo.toml`, so that `cargo test` prints no
 //! empty run for it. Cargo would silently skip one that is added later, so this finds it.
 
-use super::{ENGINE, File};
+use super::File;
 
 /// The words after a code fence with which rustdoc still takes the block for Rust.
 const RUST_FENCES: &[&str] = &["", "rust", "no_run", "should_panic", "compile_fail", "ignore"];
@@ -15,8 +15,9 @@ pub(crate) fn findings(files: &[File]) -> Vec<String> {
         if files.iter().any(|file| file.path == library) {
             let table = tables(manifest, "[lib]").next().unwrap_or_default();
             findings.extend(check_doctests(manifest, table, &sources(files, &library)));
-            // The package in crates/engine/unit-tests runs those of the engine.
-            if !library.starts_with(ENGINE) {
+            // A package in this folder runs the library's tests in its place.
+            let test_package = format!("{folder}unit-tests/Cargo.toml");
+            if !files.iter().any(|file| file.path == test_package) {
                 findings.extend(check_tests(manifest, table, &sources(files, &library)));
             }
         }

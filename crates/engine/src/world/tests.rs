@@ -1,8 +1,5 @@
 //! A world from end to end: one order through a replicated stream, faults, time travel.
 
-mod circles;
-mod limits;
-mod numbers;
 mod tracing;
 
 use super::*;

@@ -1,7 +1,8 @@
 //! Message loops, which the real server handles for ever. Here virtual time passes meanwhile, so that the
 //! page does not hang and the user can stop them.
 
-use super::numbers::{api, create_consumer, publish, run_for, send, single_server};
+use windtunnel_engine::world::{Cluster, ClusterId, ClusterLink};
+
 use super::*;
 
 /// Returns the number of messages that a stream has ever stored.
@@ -51,7 +52,8 @@ fn a_pull_request_ends_if_a_leaf_link_denies_its_reply_subject() {
         domain: Some(name.to_owned()),
         ..Cluster::new(name.to_owned(), vec!["n1".to_owned()])
     };
-    let mut topology = Topology::from_clusters(vec![cluster("hub"), cluster("leaf")]);
+    let mut topology = Topology::single("hub", &["n1"]);
+    topology.clusters = vec![cluster("hub"), cluster("leaf")];
     topology.links = vec![ClusterLink {
         deny_exports: vec!["in.>".to_owned()],
         ..ClusterLink::leaf("leaf", "hub")

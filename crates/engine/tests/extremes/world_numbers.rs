@@ -1,10 +1,10 @@
 //! The numbers of links, disks, clocks and topologies: those out of range are rejected, and no others do
 //! harm.
 
-use super::numbers::{single_server, try_extremes, world_with_consumer};
+use windtunnel_engine::kernel::LinkSpec;
+use windtunnel_engine::world::faults::{CLOCK, FAULTS, FaultKind, ValueKind};
+
 use super::*;
-use crate::kernel::LinkSpec;
-use crate::world::faults::{CLOCK, ValueKind};
 
 #[test]
 fn links_disks_and_clocks_survive_extreme_numbers() {
