@@ -54,7 +54,9 @@ pub(crate) fn Header(
     });
     let has_tabs = Memo::new(move |_| {
         let is_presented = player.presenting.get() && playground.read().is_none();
-        !embed && !in_lesson.get() && !is_presented && !is_comparing.get()
+        // An author's playground may lie on a site that has none of ours.
+        let is_third_party = playground.read().as_ref().is_some_and(|it| it.is_third_party);
+        !embed && !in_lesson.get() && !is_presented && !is_third_party && !is_comparing.get()
     });
     let share = move |_| panels.share.set(true);
     let page_buttons = if is_package() {

@@ -135,6 +135,15 @@ test("Publish gives all that a figure needs, and its image waits for one press",
     await expect(frame.getByRole("img")).toContainText("mug 3");
   });
 
+  await test.step("Open keeps the author's controls, and offers no playground that the zip lacks", async () => {
+    const open = (await frameOf(page)).getByRole("link", { name: "Open" });
+    const [tab] = await Promise.all([page.context().waitForEvent("page"), open.click()]);
+    await started(tab);
+    await expect(button(tab, "Buy")).toBeVisible();
+    await expect(tab.getByRole("navigation", { name: "Playgrounds" })).toHaveCount(0);
+    await tab.close();
+  });
+
   await test.step("paper gets the light image", async () => {
     await page.emulateMedia({ media: "print" });
     await expect(image).toHaveAttribute("src", /-light\.svg$/);

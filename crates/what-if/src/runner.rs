@@ -9,7 +9,9 @@ use windtunnel_engine::client::{self, Call, CallOutcome, OpId};
 use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, ProcId, ProcState, Span, Time};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_engine::world::{Event, EventKind, Fault, Input, KEYFRAME_INTERVAL, Note, World};
+use windtunnel_engine::world::{
+    Event, EventKind, Fault, Input, KEYFRAME_INTERVAL, Note, StreamView, World,
+};
 
 /// The effort after which a world forgets its old events, which a long run has no room for. Triggers need
 /// only the latest.
@@ -24,6 +26,22 @@ pub(crate) struct EndedCall {
     pub(crate) is_rejected: bool,
     /// The reason why it failed. A publish has none: the results count those.
     pub(crate) failure: Option<CallFailure>,
+}
+
+/// The servers that have a stream before an input. Afterwards, one without its disk is no longer listed.
+struct ReplicaSet {
+    stream: StreamKey,
+    servers: Vec<ProcId>,
+    /// The number of replicas, including those that were lost earlier.
+    size: usize,
+}
+
+impl ReplicaSet {
+    fn new(stream: &StreamView<'_>) -> Self {
+        let servers: Vec<ProcId> = stream.replicas.iter().map(|replica| replica.server).collect();
+        let configured = stream.config().and_then(|it| usize::try_from(it.num_replicas).ok());
+        Self { stream: stream.key(), size: servers.len().max(configured.unwrap_or(0)), servers }
+    }
 }
 
 /// A call that has not ended.
@@ -167,19 +185,24 @@ impl Runner {
         }
         self.first_event = EventId(self.world.sim().trace().len());
         // A server that is shut down goes on for a moment, so the state before the next input counts too.
-        self.note_lost_majorities();
+        let replica_sets = self.replica_sets();
+        self.note_lost_majorities(&replica_sets);
         self.world.apply_input(input);
-        self.note_lost_majorities();
+        self.note_lost_majorities(&replica_sets);
         self.note_ended_calls();
         begun
     }
 
-    fn note_lost_majorities(&mut self) {
-        for stream in self.world.streams() {
-            let stopped =
-                stream.replicas.iter().filter(|replica| replica.state != ProcState::Up).count();
-            if stopped > 0 && stopped * 2 >= stream.replicas.len() {
-                self.lost_majorities.insert(stream.key());
+    fn replica_sets(&self) -> Vec<ReplicaSet> {
+        self.world.streams().iter().map(ReplicaSet::new).collect()
+    }
+
+    fn note_lost_majorities(&mut self, replica_sets: &[ReplicaSet]) {
+        let is_up = |server: &&ProcId| self.world.sim().state(**server) == Some(ProcState::Up);
+        for set in replica_sets {
+            let running = set.servers.iter().filter(is_up).count();
+            if running < set.servers.len() && running * 2 <= set.size {
+                self.lost_majorities.insert(set.stream.clone());
             }
         }
     }

@@ -4,6 +4,7 @@
 mod picture;
 
 use leptos::prelude::*;
+use windtunnel_lesson::third_party::link;
 use windtunnel_model::{Caption, CaptionSpan};
 use windtunnel_player::PlayerCommand;
 
@@ -11,7 +12,7 @@ use super::lesson::ThirdPartyNotes;
 use crate::actions::blocked::BlockedDialog;
 use crate::actions::share;
 use crate::browser::focus;
-use crate::browser::url_options::{UrlOptions, is_framed};
+use crate::browser::url_options::{UrlOptions, base_url, is_framed};
 use crate::controls::{ControlList, LiveChart};
 use crate::playback::SkipButton;
 use crate::stage::live_region::LiveRegion;
@@ -43,12 +44,17 @@ pub(super) fn FigurePage(options: UrlOptions) -> impl IntoView {
         let error = loader.failure.get().or_else(|| loader.error.get());
         error.or_else(|| is_unsuitable.then(|| NO_PLAYGROUND.to_owned()))
     });
+    // The link to a moment cannot hold an author's file as well, and without it there would be no controls.
+    let address = move || match untrack(|| loader.shown_third_party()) {
+        Some(file) => format!("{}{}", base_url(), link::encode(&file.text, 0)),
+        None => share::moment_address(player),
+    };
     view! {
         <div class="figure-page" class:loading=loader.loading class:figure-page--empty=is_empty>
             <div role="alert">
                 {move || error.get().map(|why| view! { <p class="broken">{phrase(why)}</p> })}
             </div>
-            <Figure reset=move || loader.restart() address=move || share::moment_address(player)/>
+            <Figure reset=move || loader.restart() address/>
             <ThirdPartyNotes lists_errors=true/>
         </div>
         <BlockedDialog/>
@@ -61,7 +67,7 @@ pub(super) fn FigurePage(options: UrlOptions) -> impl IntoView {
 pub(super) fn Figure(
     /// Begins the playground again.
     reset: impl Fn() + Send + 'static,
-    /// Returns the address of the current moment in the full page.
+    /// Returns the address at which the full page shows it.
     address: impl Fn() -> String + Copy + Send + 'static,
 ) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

@@ -48,16 +48,18 @@ pub(super) fn LessonColumn(
     let panels = expect_context::<Panels>();
     let screen = expect_context::<Screen>();
     // The tab that a step needs opens when it begins, and closes with it. *Results* stays open, since it is
-    // about all steps. On a phone, the learner opens it.
+    // about all steps, except in a presentation, where it covers the stage. On a phone, the learner opens it.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     Effect::new(move |before: Option<Option<usize>>| {
         // What is loading may turn out to be a sandbox, whose drawer is not this column's to close.
         let (step, needed) = current.get()?;
         let before = before.flatten();
         let requested = if before.is_none() { UrlOptions::read().tab } else { None };
-        let is_kept = |tab: &DrawerTab| *tab == DrawerTab::Results || requested == Some(tab.id());
-        let kept = panels.tab.get_untracked().filter(is_kept);
         let is_presented = player.presenting.get_untracked();
+        let is_kept = |tab: &DrawerTab| {
+            (*tab == DrawerTab::Results && !is_presented) || requested == Some(tab.id())
+        };
+        let kept = panels.tab.get_untracked().filter(is_kept);
         let tab = tab_for(needed, is_presented).or(kept);
         if !screen.is_phone() {
             panels.tab.set(tab);

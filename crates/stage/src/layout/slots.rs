@@ -352,8 +352,9 @@ impl Slots {
         }
     }
 
-    /// Copies the ranks of the regions, and which of them the user has folded, from `other`.
+    /// Copies from `other` the colours of messages, the ranks of the regions, and which the user has folded.
     pub fn fold_like(&mut self, other: &Self) {
+        self.tints = other.tints.clone();
         self.region_ranks.clone_from(&other.region_ranks);
         self.has_relayed_copy = other.has_relayed_copy;
         self.last_unfolded = other.last_unfolded;

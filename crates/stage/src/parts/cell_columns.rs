@@ -274,6 +274,7 @@ pub(super) fn kept_in_view(
     first: u64,
 ) -> Vec<u64> {
     let mut kept: Vec<u64> = family.iter().flat_map(|it| it.few_harmed(first)).collect();
+    kept.extend(family.iter().filter_map(|it| it.newest_among_lost()));
     // A spoke has room for one detailed cell, which goes to the message that is on its way.
     if cx.layout.hub().is_none() {
         kept.extend(family.iter().flat_map(|it| it.before_lag()));

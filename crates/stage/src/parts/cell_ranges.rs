@@ -106,7 +106,7 @@ pub(super) fn harm_labels(
     let kinds: Vec<String> = tallies.iter().map(describe).collect();
     let harmed = vec![format!("{} affected", grouped(total))];
     // A dashed box would otherwise say that the stored messages in it are gone too.
-    let heading = match sequences.stored_among_removed(range) {
+    let heading = match sequences.stored_among_gone(range) {
         0 => numbers(range),
         MAX_SCANNED.. => format!("{} · many kept", numbers(range)),
         stored => format!("{} · {stored} kept", numbers(range)),
@@ -166,7 +166,8 @@ pub(super) fn labels(
     end: u64,
     follows_cell: bool,
 ) -> Vec<Label> {
-    let is_ahead = *range.start() > last_seq(sequences.stream);
+    let last = last_seq(sequences.stream);
+    let is_ahead = *range.start() > last;
     let in_log = sequences.leading_log_entries(range);
     if in_log > 0 {
         // Log entries have no sequences yet.
@@ -179,6 +180,12 @@ pub(super) fn labels(
             return small_lines(lines, rect);
         }
     }
+    if !is_ahead && *range.end() > last && sequences.has_any(range) {
+        // Only the part that it has reached is named, so that a reader sees where it stops.
+        let reached = *range.start()..=last;
+        let word = if sequences.is_mirror_with_gap(&reached) { "with gaps" } else { "its latest" };
+        return small_lines([numbers(&reached), word.to_owned()], rect);
+    }
     let word = match sequences.at(*range.end()) {
         Content::Missing if is_ahead => "missing",
         // The origin may have removed the first ones, which are then never copied.
@@ -190,7 +197,7 @@ pub(super) fn labels(
         Content::Removed | Content::Missed if !sequences.has_any(range) => sequences.gap_word(),
         // Only a relative has these sequences.
         Content::Nothing if !sequences.has_any(range) => return Vec::new(),
-        _ if *range.end() > last_seq(sequences.stream) && !is_ahead => "not all here",
+        _ if *range.end() > last && !is_ahead => "not here",
         _ if sequences.is_mirror_with_gap(range) => "with gaps",
         _ if *range.end() == end => "newer",
         _ if follows_cell => "more",

@@ -183,12 +183,13 @@ impl<'a> Sequences<'a> {
         next.is_some_and(|message| range.contains(&message.seq))
     }
 
-    /// Returns the number of stored messages in a range that begins with removed ones, up to [`MAX_SCANNED`].
-    pub(super) fn stored_among_removed(&self, range: &RangeInclusive<u64>) -> usize {
-        if *range.start() >= self.first {
+    /// Returns the number of stored messages in a range that begins with removed ones or ends with lost ones,
+    /// up to [`MAX_SCANNED`].
+    pub(super) fn stored_among_gone(&self, range: &RangeInclusive<u64>) -> usize {
+        if *range.start() >= self.first && !matches!(self.at(*range.end()), Content::Lost) {
             return 0;
         }
-        let stored = self.stream.store().iter_from(self.first).take(MAX_SCANNED);
+        let stored = self.stream.store().iter_from(*range.start()).take(MAX_SCANNED);
         stored.take_while(|message| range.contains(&message.seq)).count()
     }
 
@@ -314,6 +315,12 @@ impl<'a> Sequences<'a> {
     /// Returns the sequences of lost messages that the stream has given to other messages since.
     pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
         self.lost.range(..=self.last_in_log).map(|(seq, _)| *seq)
+    }
+
+    /// Returns the newest message if it has the sequence of a lost one, and further lost ones follow it.
+    pub(super) fn newest_among_lost(&self) -> Option<u64> {
+        let newest = last_seq(self.stream);
+        (self.lost.contains_key(&newest) && newest < self.last_lost).then_some(newest)
     }
 
     /// Returns what the stream has at a sequence.

@@ -39,7 +39,7 @@ pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> 
         stream.replicas.iter().filter(|it| !is_down(it) && !has_stopped(it.server)).count();
     match rivals(stream).len() {
         // This comes first, because a leader that has just lost its majority still believes that it leads.
-        0 if voters * 2 <= total => {
+        0 if total > 1 && voters * 2 <= total => {
             let long = format!("no majority: {voters} of {}", count(total as u64, "server"));
             vec![long, "no majority".to_owned(), "no leader".to_owned()]
         }

@@ -40,6 +40,25 @@ fn a_stream_that_has_just_lost_its_quorum_is_labelled() {
     assert!(badge.label.text.starts_with("no majority"), "{}", badge.label.text);
 }
 
+#[test]
+fn an_order_that_takes_the_sequence_of_a_lost_one_keeps_its_cell() {
+    let mut scene = Scene::playground("replicas");
+    scene.run("nats pub -J orders.new lost --count 6");
+    scene.run("fault power-cut us-east");
+    scene.run("fault restart us-east");
+    scene.wait(20);
+    scene.run("nats pub -J orders.new stored");
+    let stream = scene.world.stream(US, "ORDERS").unwrap();
+    let newest = stream.best().unwrap().stream.store().last_seq();
+    assert_eq!(scene.world.lost_messages(&stream).first().map(|it| it.seq), Some(newest));
+    for width in (700..1200).step_by(50) {
+        scene.resize(f64::from(width), 500.0);
+        let stage = scene.stage();
+        let mut cells = stage.stream_rows[0].replicas[0].cells.iter();
+        assert!(cells.any(|cell| cell.seq == newest && cell.harm.is_none()), "{width}");
+    }
+}
+
 /// A server that is down shows only that; another faulty one has a sign, and the fault in its name for
 /// screen readers.
 #[test]

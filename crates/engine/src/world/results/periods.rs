@@ -27,7 +27,7 @@ impl Downtime {
     pub const fn label(self) -> &'static str {
         match self {
             Self::NoLeader => "Without a leader",
-            Self::FailedPublishes => "Publishes got no ack",
+            Self::FailedPublishes => "Publishes failed",
         }
     }
 
@@ -40,7 +40,7 @@ impl Downtime {
             }
             Self::FailedPublishes => {
                 "The longest time from an app's first failed publish to the next answer. If no answer \
-                 came, the period ends at the last failure."
+                 came, the period ends at the last failure. A publish that only waits long has not failed."
             }
         }
     }
@@ -53,7 +53,7 @@ pub struct Period {
     pub stream: Arc<str>,
     /// The JetStream of a stream without a leader; `None` for failed publishes.
     pub jetstream: Option<JetStreamId>,
-    /// The name of the application whose publishes got no ack; `None` for a time without a leader.
+    /// The name of the application whose publishes failed; `None` for a time without a leader.
     pub client: Option<Arc<str>>,
     /// The loss of the leader, or the first publish that failed or had to wait for a connection.
     pub from: HistoryPoint,

@@ -119,7 +119,7 @@ fn check_replica(
             "with gaps" => held > 0 && held < range.clone().count(),
             "older" | "more" | "newer" => held > 0 && *range.end() <= store.last_seq(),
             "not here" => held == 0,
-            "not all here" => *range.end() > store.last_seq(),
+            "its latest" => held > 0 && *range.end() == store.last_seq(),
             // The next range of a low row, whose ranges have no words.
             other if other == "…" || parse_range(other).is_some() => continue,
             // The badges have the counts of harm, and are checked against the results.

@@ -184,7 +184,7 @@ impl ViewState {
         self.hides_wire = other.hides_wire;
     }
 
-    /// Folds the same regions as another view, so that their runs are easy to compare.
+    /// Takes the folded regions and the colours of another view, so that their runs are easy to compare.
     pub(crate) fn fold_like(&mut self, other: &Self) {
         self.unfolding = other.unfolding;
         self.slots.fold_like(&other.slots);

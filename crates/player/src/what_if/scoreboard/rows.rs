@@ -106,7 +106,7 @@ pub(super) static ROWS: &[Row] = &[
     count("Worker crashes during a task", consumers::crashes),
     // Times.
     measure("Longest time without a leader", times::without_leader),
-    measure("Longest time in which publishes got no ack", times::failed_publishes),
+    measure("Longest time in which publishes failed", times::failed_publishes),
     flag("Too few running replicas at some point", times::without_majority),
     measure("Longest time until a message was processed", times::until_done),
     measure("Longest time to reach max deliver", times::until_given_up),
