@@ -105,14 +105,6 @@ const STEPS: &[TestStep] = &[
         run: |sh| Ok(cargo(sh, "test").arg("--quiet").run()?),
     },
     TestStep {
-        name: "lint-rust",
-        about: "Clippy accepts all Rust code",
-        suite: Suite::Extended,
-        lane: Lane::Engine,
-        requires: &[Linters],
-        run: |sh| Ok(cargo(sh, "clippy").args(["--all-targets", "--", "-D", "warnings"]).run()?),
-    },
-    TestStep {
         name: "sweeps",
         about: "the native tests pass that try many worlds, lessons or inputs",
         suite: Suite::Extended,
@@ -125,6 +117,15 @@ const STEPS: &[TestStep] = &[
                 .args(skip)
                 .run()?)
         },
+    },
+    // After the sweeps, because it holds Cargo's lock, which the servers' lane needs early on.
+    TestStep {
+        name: "lint-rust",
+        about: "Clippy accepts all Rust code",
+        suite: Suite::Extended,
+        lane: Lane::Engine,
+        requires: &[Linters],
+        run: |sh| Ok(cargo(sh, "clippy").args(["--all-targets", "--", "-D", "warnings"]).run()?),
     },
     TestStep {
         name: "doc",
