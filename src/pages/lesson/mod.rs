@@ -48,28 +48,31 @@ pub(super) fn LessonColumn(
     let panels = expect_context::<Panels>();
     let screen = expect_context::<Screen>();
     // The tab that a step needs opens when it begins, and closes with it. *Results* stays open, since it is
-    // about all steps, except in a presentation, where it covers the stage. On a phone, the learner opens it.
+    // about all steps. In a presentation it covers the stage, so there it stays only if the presenter has
+    // opened it. On a phone, the learner opens each tab.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
-    Effect::new(move |before: Option<Option<usize>>| {
+    Effect::new(move |before: Option<Option<(usize, NeededPanels)>>| {
         // What is loading may turn out to be a sandbox, whose drawer is not this column's to close.
         let (step, needed) = current.get()?;
         let before = before.flatten();
+        let is_new_step = before.is_some_and(|(before, _)| before != step);
         let requested = if before.is_none() { UrlOptions::read().tab } else { None };
         let is_presented = player.presenting.get_untracked();
+        let closes_results = is_presented && before.is_some_and(|(_, needed)| needed.results);
         let is_kept = |tab: &DrawerTab| {
-            (*tab == DrawerTab::Results && !is_presented) || requested == Some(tab.id())
+            (*tab == DrawerTab::Results && !closes_results) || requested == Some(tab.id())
         };
         let kept = panels.tab.get_untracked().filter(is_kept);
         let tab = tab_for(needed, is_presented).or(kept);
         if !screen.is_phone() {
             panels.tab.set(tab);
-        } else if before.is_some_and(|before| before != step) {
+        } else if is_new_step {
             panels.tab.set(None);
         }
-        if before.is_some_and(|before| before != step) && player.selection().is_some() {
+        if is_new_step && player.selection().is_some() {
             player.select(None);
         }
-        Some(step)
+        Some((step, needed))
     });
     // In a small frame, the drawer gives its room to a question.
     let has_question =
