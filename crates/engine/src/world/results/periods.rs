@@ -40,7 +40,7 @@ impl Downtime {
             }
             Self::FailedPublishes => {
                 "The longest time from an app's first failed publish to the next answer. If no answer \
-                 came, the period ends at the last failure. A publish that only waits long has not failed."
+                 came, the period ends at the last failure. A slow ack is not a failure."
             }
         }
     }
