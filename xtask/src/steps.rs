@@ -125,7 +125,7 @@ const STEPS: &[TestStep] = &[
         suite: Suite::Extended,
         lane: Lane::Engine,
         requires: &[Linters],
-        run: |sh| Ok(cargo(sh, "clippy").args(["--all-targets", "--", "-D", "warnings"]).run()?),
+        run: lint_rust,
     },
     TestStep {
         name: "doc",
@@ -171,6 +171,15 @@ const STEPS: &[TestStep] = &[
         requires: &[Python, Node],
         run: clients::node,
     },
+    // Before the long steps of its lane, after which it would wait for Clippy to release Cargo's lock.
+    TestStep {
+        name: "clients-rust",
+        about: "async-nats does the same on the bridge and on the real nats-server",
+        suite: Suite::Extended,
+        lane: Lane::Servers,
+        requires: &[Python],
+        run: clients::rust,
+    },
     TestStep {
         name: "programs",
         about: "Python and JavaScript programs run against the engine, in virtual time",
@@ -186,14 +195,6 @@ const STEPS: &[TestStep] = &[
         lane: Lane::Servers,
         requires: &[Python, Node, Browser],
         run: samples::check,
-    },
-    TestStep {
-        name: "clients-rust",
-        about: "async-nats does the same on the bridge and on the real nats-server",
-        suite: Suite::Extended,
-        lane: Lane::Servers,
-        requires: &[Python],
-        run: clients::rust,
     },
     TestStep {
         name: BUILD_PAGE,
@@ -256,6 +257,12 @@ impl Suite {
     pub(crate) fn steps(self) -> Vec<&'static TestStep> {
         STEPS.iter().filter(|step| self == Self::Full || step.suite == self).collect()
     }
+}
+
+fn lint_rust(sh: &Shell) -> Result<()> {
+    // This runs once before a pull request, so writing incremental caches would only cost time.
+    let clippy = cargo(sh, "clippy").env("CARGO_INCREMENTAL", "0");
+    Ok(clippy.args(["--all-targets", "--", "-D", "warnings"]).run()?)
 }
 
 fn lint_scripts(sh: &Shell) -> Result<()> {
