@@ -99,9 +99,8 @@ impl Requirement {
     }
 }
 
-/// Installs what is missing. Returns the requirements that are still not met, each with the reason.
-pub(crate) fn install(sh: &Shell, requirements: &[Requirement]) -> BTreeMap<Requirement, Error> {
-    let requirements: BTreeSet<Requirement> = requirements.iter().copied().collect();
+/// Installs the system packages that are missing. It may ask for permission at the terminal.
+pub(crate) fn install_packages(sh: &Shell, requirements: &[Requirement]) {
     let packages: BTreeSet<&str> = requirements
         .iter()
         .flat_map(|requirement| requirement.missing_packages(sh))
@@ -113,6 +112,15 @@ pub(crate) fn install(sh: &Shell, requirements: &[Requirement]) -> BTreeMap<Requ
     {
         eprintln!("Not installed: {}: {error:#}", packages.join(" "));
     }
+}
+
+/// Installs the tools that are missing, after [`install_packages`]. Returns the requirements that are still not
+/// met, each with the reason.
+pub(crate) fn install_tools(
+    sh: &Shell,
+    requirements: &[Requirement],
+) -> BTreeMap<Requirement, Error> {
+    let requirements: BTreeSet<Requirement> = requirements.iter().copied().collect();
     requirements
         .into_iter()
         .filter_map(|requirement| Some((requirement, requirement.set_up(sh).err()?)))
@@ -121,7 +129,8 @@ pub(crate) fn install(sh: &Shell, requirements: &[Requirement]) -> BTreeMap<Requ
 
 /// Installs what is missing, and fails unless all requirements are met afterwards.
 pub(crate) fn require(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
-    let unmet = install(sh, requirements);
+    install_packages(sh, requirements);
+    let unmet = install_tools(sh, requirements);
     let errors: Vec<String> = unmet.values().map(|error| format!("{error:#}")).collect();
     ensure!(errors.is_empty(), errors.join("\n"));
     Ok(())

@@ -1,14 +1,14 @@
 //! Runs test steps in parallel lanes and reports on them. A step that fails or cannot run stops no other,
 //! but fails the whole run, unless it is not available on this operating system.
 
-use std::collections::BTreeMap;
 use std::env::{self, consts::OS};
 use std::path::Path;
 use std::process::Command;
+use std::sync::LazyLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Error, Result, ensure};
+use anyhow::{Result, ensure};
 use xshell::Shell;
 
 use crate::log::{Echo, Log};
@@ -51,7 +51,13 @@ impl StepResult {
 
 /// Installs what the steps need, runs them, and prints the output of those that failed and a summary.
 pub(crate) fn run(sh: &Shell, steps: &[&'static TestStep], is_full: bool) -> Result<()> {
-    let unmet = requirements::install(sh, &required(steps, OS));
+    let required = required(steps, OS);
+    requirements::install_packages(sh, &required);
+    // The first step that needs a tool installs them all. Meanwhile, the native tests already compile.
+    let tools_sh = sh.clone();
+    let unmet = LazyLock::new(move || requirements::install_tools(&tools_sh, &required));
+    let why_unmet =
+        |requirement: Requirement| unmet.get(&requirement).map(|error| format!("{error:#}"));
     let xtask = env::current_exe()?;
     // The output of parallel steps would be mixed up, so each is printed when it ends.
     let echo = if steps.len() > 1 { Echo::Off } else { Echo::On };
@@ -59,7 +65,7 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static TestStep], is_full: bool) -> Res
     let outcomes: Vec<(&TestStep, StepResult)> = thread::scope(|scope| {
         let lanes = [Lane::Engine, Lane::Servers, Lane::Page].map(|lane| {
             let steps = steps.iter().copied().filter(move |step| step.lane == lane);
-            scope.spawn(|| run_lane(steps, OS, &unmet, execute))
+            scope.spawn(|| run_lane(steps, OS, why_unmet, execute))
         });
         let results = lanes.into_iter().map(|lane| lane.join());
         results
@@ -99,25 +105,23 @@ fn check_outcomes(outcomes: &[(&TestStep, StepResult)]) -> Result<()> {
 fn run_lane<'a>(
     steps: impl Iterator<Item = &'a TestStep>,
     os: &str,
-    unmet: &BTreeMap<Requirement, Error>,
+    why_unmet: impl Fn(Requirement) -> Option<String>,
     execute: impl Fn(&TestStep) -> Result<()>,
 ) -> Vec<(&'a TestStep, StepResult)> {
     let mut outcomes: Vec<(&TestStep, StepResult)> = Vec::new();
     for step in steps {
-        let start = Instant::now();
         let lacks_page = step.lane == Lane::Page
             && outcomes
                 .iter()
                 .any(|(step, outcome)| step.name == BUILD_PAGE && outcome.is_failure());
         let outcome = if let Some(why) = step.why_unavailable(os) {
             StepResult::NotAvailable(why)
-        } else if let Some(error) =
-            step.requires.iter().find_map(|requirement| unmet.get(requirement))
-        {
-            StepResult::NotRun(format!("{error:#}"))
+        } else if let Some(why) = step.requires.iter().copied().find_map(&why_unmet) {
+            StepResult::NotRun(why)
         } else if lacks_page {
             StepResult::NotRun(format!("it needs the step {BUILD_PAGE}"))
         } else {
+            let start = Instant::now();
             match execute(step) {
                 Ok(()) => StepResult::Passed(start.elapsed()),
                 Err(error) => StepResult::Failed(format!("{error:#}")),
@@ -174,10 +178,11 @@ mod tests {
         failing: &str,
     ) -> Vec<(&'static TestStep, StepResult)> {
         let names: Vec<String> = names.iter().map(|name| name.to_string()).collect();
-        let unmet = BTreeMap::from([(lacking, anyhow!("not installed"))]);
+        let why_unmet =
+            |requirement: Requirement| (requirement == lacking).then(|| "not installed".to_owned());
         let execute =
             |step: &TestStep| if step.name == failing { Err(anyhow!("broken")) } else { Ok(()) };
-        run_lane(named(&names).into_iter(), os, &unmet, execute)
+        run_lane(named(&names).into_iter(), os, why_unmet, execute)
     }
 
     /// Runs the named steps, of which one fails, on Linux without linters.
