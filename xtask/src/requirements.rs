@@ -114,8 +114,8 @@ pub(crate) fn install_packages(sh: &Shell, requirements: &[Requirement]) {
     }
 }
 
-/// Installs the tools that are missing, after [`install_packages`]. Returns the requirements that are still not
-/// met, each with the reason.
+/// Installs the tools that are missing, after [`install_packages`]. Returns the requirements that are still
+/// not met, each with the reason.
 pub(crate) fn install_tools(
     sh: &Shell,
     requirements: &[Requirement],
