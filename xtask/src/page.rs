@@ -62,12 +62,8 @@ fn compile_in_parallel(sh: &Shell) {
 
 /// Compiles the module as Trunk does outside a release.
 fn compile_module(sh: &Shell) -> Result<()> {
-    // The last crates use only one core. With one job more than there are cores, they begin while the build
-    // tools still have work for the others.
-    let jobs = thread::available_parallelism()?.get() + 1;
-    let jobs = sh.var("CARGO_BUILD_JOBS").unwrap_or(jobs.to_string());
     let build = cargo(sh, "build").args(["--bin=windtunnel", "--profile=page"]);
-    Ok(build.args(["--target", WASM_TARGET, "--jobs", &jobs]).quiet().run()?)
+    Ok(build.args(["--target", WASM_TARGET]).quiet().run()?)
 }
 
 /// Builds the whole site into [`TEST_SITE`], with the module that [`serve`] shows.
