@@ -127,7 +127,6 @@ fn no_figure_is_empty_at_rest() {
 }
 
 #[test]
-#[ignore = "a sweep: run it with --ignored"]
 fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
     let pages = pages(&catalog(), false).unwrap();
     let sheets = fs::read_dir(root().join("style")).unwrap().map(|file| file.unwrap().path());
