@@ -32,7 +32,7 @@ const FILES: [&str; 5] = [
 const LINES: [&str; 4] =
     ["nats kv add mine", "nats kv put mine a 1", "nats pub mine.news hello", "nats stream ls"];
 
-/// The ways on which a run comes back.
+/// The forms in which a run is saved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Trip {
     Link,

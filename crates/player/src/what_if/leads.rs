@@ -1,5 +1,5 @@
-//! The settings with which the menu begins: those that took effect in a run, or that bear on its harm or its
-//! open work.
+//! The settings that *lead*, which means that the menu lists them first: settings that took effect in the
+//! run, or that are relevant to its harm or its unfinished work.
 
 use windtunnel_engine::nats::api::{DeliverPolicy, Discard, Limit, Retention};
 use windtunnel_engine::world::results::{
@@ -68,7 +68,7 @@ impl Leads {
         leads
     }
 
-    /// Returns the place of a target's setting among those that lead, if it has one.
+    /// If the setting `kind` leads for `target`, returns its rank. The menu lists lower ranks first.
     pub(super) fn rank(&self, world: &World, kind: &ChangeKind, target: &str) -> Option<usize> {
         let target = Target::parse(target);
         let stream = target.and_then(|it| {

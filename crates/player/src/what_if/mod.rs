@@ -54,7 +54,7 @@ pub struct WhatIf {
     asked: Option<Asked>,
     /// The user's own session, while another one has taken its place.
     own_session: Option<Session>,
-    /// True if that session was playing when the user asked.
+    /// True if the user's own session was playing when they chose a change. `end` then resumes it.
     was_playing: bool,
 }
 
@@ -130,7 +130,8 @@ impl WhatIf {
         self.preparation.as_ref().is_some_and(Preparation::waits_for_worker)
     }
 
-    /// Puts the other run of the pair on the stage, at the same time, or at its end.
+    /// Puts the other run of the pair on the stage. If the current run is at its end, the other run is shown
+    /// at its own end. Otherwise it is shown at the same virtual time.
     pub fn switch(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
         let world = stage.player.world();
@@ -271,8 +272,8 @@ impl WhatIf {
         of_pair.or_else(|| self.preparation.as_ref().map(Preparation::link))
     }
 
-    /// Returns the session to save for a reload, if that is not the one on the stage: a lesson that waits,
-    /// or the user's own run while it is compared.
+    /// Returns the player to save for a reload in place of the one on the stage: a lesson that waits, or the
+    /// user's own run while it is compared. If this is `None`, the caller saves the player on the stage.
     pub fn parked_session(&self) -> Option<&Player> {
         let own = self
             .own_session
@@ -296,7 +297,11 @@ impl WhatIf {
         }
     }
 
-    /// Returns the pair whose original the next change applies to, and the player that has the run otherwise.
+    /// Returns the pair and the player in which to look for the run that the next change applies to.
+    ///
+    /// If a pair is returned, the caller uses the pair's original. Otherwise it uses the player's run. While
+    /// a prepared what-if has displaced the talk, the result is no pair and the talk's player, because the
+    /// prepared runs are only a part of the talk.
     fn basis<'a>(&'a self, on_stage: &'a Player) -> (Option<&'a Pair>, &'a Player) {
         match (&self.asked, &self.own_session) {
             (Some(_), Some(talk)) => (None, &talk.player),
@@ -345,8 +350,9 @@ impl WhatIf {
         }
     }
 
-    /// Returns the run that is on the stage, or will be when the comparison ends; none if its session
-    /// cannot stand for the original.
+    /// Returns the run of the player that is on the stage, or will be when the pair is dropped. If that run
+    /// includes the settled original, `Preparation` needs no new session for the original. Returns `None` if
+    /// the player has a lesson, is still working, or has no run that can be repeated.
     fn own_run(&self, stage: &OnStage<'_>) -> Option<Source> {
         let player = match self.pair.as_ref().filter(|pair| pair.model.shows_changed) {
             Some(pair) => &pair.hidden.player,

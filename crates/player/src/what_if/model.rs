@@ -13,9 +13,11 @@ pub struct WhatIfModel {
     pub pair: Option<PairModel>,
     /// The slide of a prepared what-if, which covers the page.
     pub slide: Option<PreparedSlide>,
-    /// True if the user has gone on in a run of a pair, and their own session waits.
+    /// True if the user has ended a comparison by acting in one of its runs, while their own session waits
+    /// off the stage.
     pub is_away: bool,
-    /// True if what they do there is not saved, because their own session is.
+    /// True if the user's actions on the stage are not saved, because the session that waits is saved
+    /// instead.
     pub is_unsaved: bool,
 }
 
@@ -44,7 +46,8 @@ pub struct AnswerModel {
     pub moment: String,
     /// The headings of the original and of the changed run.
     pub labels: [String; 2],
-    /// The author's answer, or the statement of theirs that is false of these runs.
+    /// The author's answer. If one of the author's statements is false for these runs, an error with the line
+    /// of that statement.
     pub text: Result<Vec<WordsView>, String>,
 }
 

@@ -69,7 +69,9 @@ pub(super) struct Pair {
 }
 
 impl Pair {
-    /// Settles both runs. The original counts as shown, and the changed run waits at the wanted position.
+    /// Settles both runs and compares them. The new pair treats the original as the run on the stage. The
+    /// changed run is opened in `hidden`: at `wanted.position` if that refers to the changed run, and
+    /// otherwise at its end.
     pub(super) async fn new(
         original: Source,
         wanted: &LinkedWhatIf,

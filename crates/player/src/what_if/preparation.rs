@@ -47,7 +47,8 @@ struct Shared {
 }
 
 impl Preparation {
-    /// Begins to repeat a run with a change. `own` is the run for which the user has a session.
+    /// Begins to repeat `source` with a change. `own` is the run that the user's player already has. If `own`
+    /// includes the settled original, no new session is opened for the original.
     pub(super) fn new(
         source: Source,
         wanted: LinkedWhatIf,

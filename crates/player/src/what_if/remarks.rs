@@ -48,8 +48,8 @@ pub(super) fn warnings(original: &Run, repeated: &Repeated, changed: &Player) ->
     sentences
 }
 
-/// Returns the remark about a refused configuration, which explains all later failures, or else the one
-/// about the first call that fails.
+/// If the server refused a configuration, returns that remark, because the refusal explains all later
+/// failures. Otherwise returns the remark about the first call that failed.
 fn first_failure(remarks: &[Remark]) -> Option<&Remark> {
     let refused = remarks.iter().find(|it| matches!(it.kind, RemarkKind::Refused { .. }));
     refused.or_else(|| remarks.iter().find(|it| matches!(it.kind, RemarkKind::Failed(_))))
@@ -78,7 +78,8 @@ pub(super) fn has_failure(remarks: &[Remark]) -> bool {
     first_failure(remarks).is_some()
 }
 
-/// Returns all other sentences. `runs` are the original and the changed run, settled.
+/// Returns the sentences for `PairModel::remarks`, which complement `warnings`. `runs` are the original and
+/// the changed run, settled.
 pub(super) fn all(
     change: &Change,
     original: &Run,
@@ -95,7 +96,8 @@ pub(super) fn all(
 /// The most actions that are named. In a long run, thousands can go another way.
 const MAX_ACTION_REMARKS: usize = 30;
 
-/// Returns a sentence for each other setting of the target that has followed the change.
+/// Returns a sentence for each side effect of `change`: a cluster has another number of servers, or another
+/// setting of the same target differs too.
 fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
     let mut sentences = Vec::new();
     let [before, after] = sides.map(|side| &side.source.run.topology.clusters);
@@ -140,7 +142,8 @@ fn hit_servers(remarks: &[Remark]) -> Option<String> {
     (!servers.is_empty()).then(|| format!("The fault hits {}.", format::list(&servers)))
 }
 
-/// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
+/// Returns a sentence for each action that went differently in the changed run, without duplicates. The
+/// sentence for actions that only hit other processes (`MOVED`) comes last.
 fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
     let warned = first_failure(remarks);
     let mut remarks: Vec<&Remark> = remarks.iter().filter(|it| Some(*it) != warned).collect();

@@ -28,8 +28,8 @@ impl Source {
         Self { run: Arc::new(run.without_replies()), with_replies: Arc::new(run) }
     }
 
-    /// Returns the current branch of a player, to its end. For a presentation that is all of it, however
-    /// much was shown: "what if it were R1?" can be asked at any time.
+    /// Returns the player's current branch, up to its end. For a presentation, returns the complete run
+    /// however much of it has been shown, so that "what if it were R1?" can be asked at any time.
     pub(super) fn from_player(player: &Player) -> Result<Self, String> {
         if let Some(story) = player.complete_story() {
             return Ok(Self::new(story.run()));
@@ -52,7 +52,7 @@ impl Source {
         Ok(Self::new(run))
     }
 
-    /// Returns whether the user has chosen to run all code in it.
+    /// Returns whether the user has approved the code of every program in this run.
     pub(super) fn is_approved(&self, workers: &Workers) -> bool {
         self.run.inputs.iter().all(|logged| match &logged.input {
             Input::Program { does: ProgramInput::Run { code, .. }, .. } => {
@@ -67,7 +67,7 @@ impl Source {
         SavedRun::up_to(&self.run.topology, &self.with_replies.inputs, self.run.end)
     }
 
-    /// Returns whether it has the starting world and the actions of another run, and lasts at least as long.
+    /// Returns whether this run has the same topology and actions as `other`, and lasts at least as long.
     pub(super) fn includes(&self, other: &Self) -> bool {
         self.run.topology == other.run.topology
             && self.run.inputs == other.run.inputs

@@ -7,7 +7,8 @@ use super::field::{self, Target};
 use super::latency;
 use super::outline::Outline;
 
-/// The kind of thing that a kind of change applies to. It decides what the change's target is.
+/// The sort of thing that a change applies to, such as a stream, a consumer or a link. Each variant says how
+/// the change's target names the thing.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Thing {
     /// A stream or consumer of one of these kinds. The target is a [`Target`].

@@ -19,7 +19,7 @@ const REDUCED_MOTION_AGE: f64 = 0.35;
 /// The screen time of a kind of harm in the caption, in milliseconds.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct HarmReading {
-    /// The time that it still needs since it last grew.
+    /// The reading time that the harm still needs. It starts again whenever the harm grows.
     pub(crate) due_ms: f64,
     /// The time for which it has been shown.
     pub(crate) shown_ms: f64,
@@ -40,7 +40,8 @@ pub(crate) struct Feedback {
     failure: Option<(EventId, f64)>,
     /// The harm that has not been read yet, or that goes on.
     pub(crate) harms: BTreeMap<HarmKind, HarmReading>,
-    /// The first event after the last picture; none before the first.
+    /// The first event that `Playback::note_harm` has not seen yet. Harm that grows from this event on is
+    /// unread.
     pub(crate) seen_until: Option<EventId>,
 }
 
@@ -111,7 +112,8 @@ impl Feedback {
         }
     }
 
-    /// Notes the failed press that ends before an event, or that there is none.
+    /// Notes the latest failed press, and restarts `failure_ms` if that press is a new one. `end` is the
+    /// first event after the failure, or `None` if the latest press has not failed.
     pub(crate) fn note_failure(&mut self, end: Option<EventId>) {
         if end != self.failure.map(|(known, _)| known) {
             self.failure = end.map(|end| (end, self.screen_ms));

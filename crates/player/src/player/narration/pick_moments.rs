@@ -27,7 +27,8 @@ const MIN_REPEAT_WEIGHT: u8 = 60;
 
 /// Returns the moments for a step of a lesson.
 pub(crate) fn for_lesson(mut moments: Vec<Moment>, from: Cursor) -> Vec<Moment> {
-    // Of the actions with which a step begins, only the last one's caption is seen.
+    // The actions with which a step begins happen at once, so only the last caption would be seen. Drop an
+    // action whose story weighs less than an earlier one.
     let mut max_weight = 0;
     moments.retain(|moment| {
         max_weight = max_weight.max(moment.weight());
@@ -107,9 +108,11 @@ fn have_same_words(a: &Moment, b: &Moment) -> bool {
     stories.is_none_or(|(a, b)| a.caption.spans == b.caption.spans)
 }
 
-/// Picks at most `limit` moments: first those that must be told, then those with the highest weight. Repeated
-/// stories lose weight each time, except the last one that must be told. Nothing minor follows the most
-/// important moment.
+/// Picks at most `limit` moments by weight, and keeps them in order.
+///
+/// A `wanted` moment gains `WANTED_BONUS`. A moment loses `REPEAT_PENALTY` for each earlier pick that it
+/// `repeats`, unless it is the last `wanted` moment. Picks at the end are dropped if they are not `wanted`
+/// and have less than half of the highest weight, so that a minor caption is not the one that stays.
 fn pick_by_weight(
     moments: Vec<Moment>,
     limit: usize,

@@ -54,9 +54,9 @@ struct Recording {
     moments: Vec<Moment>,
     /// True if applications run by themselves.
     busy: bool,
-    /// True once a burst has begun. What its messages do is then not told.
+    /// True once a burst has begun. The routine steps of its messages then get no captions.
     has_burst: bool,
-    /// The action with which it begins, if that is to be summed up.
+    /// The user's action that `summary` sums up; none unless the policy is `Telling::Summary`.
     action: Option<Cause>,
     /// The outcome of that action so far.
     summary: Option<Moment>,
@@ -78,8 +78,10 @@ impl Recording {
         }
     }
 
-    /// Returns the moments of a part of a playground that ends at `to`: the steps of an action and its
-    /// summary, or else the news.
+    /// Returns the moments to keep for a playground's part that ends at `to`.
+    ///
+    /// If the recording has an action with a summary, returns the action's steps, the summary, and any
+    /// sequels (see `Cause::is_sequel`). Otherwise returns a selection of the recorded results and effects.
     fn outcomes(mut self, to: Cursor) -> Vec<Moment> {
         let (Some(action), Some(summary)) = (self.action, self.summary) else {
             self.moments.retain(Moment::is_outcome);
@@ -101,7 +103,7 @@ impl Recording {
             steps.truncate(same + 1);
             return steps;
         }
-        // The summary takes the place of the last step, if it tells that step too.
+        // The summary replaces the last step if that step is at `to`, or at the summary's own cursor.
         let replaced = steps
             .pop_if(|last| last.cursor.position == to.position || last.cursor == summary.cursor);
         let mut summary = Moment { cursor: to, leaves: to.at, ..summary };
@@ -194,7 +196,8 @@ impl Recorder {
         routine
     }
 
-    /// Makes a part of what was recorded outside a lookahead.
+    /// Ends the recording, and adds its chosen moments to the timeline as a new part. Does nothing during a
+    /// lookahead, which gets its moments from `take`.
     pub(crate) fn flush(&mut self, timeline: &mut Timeline, telling: Telling) {
         let purpose = self.purpose;
         if purpose == Purpose::Lookahead {
@@ -217,7 +220,8 @@ impl Recorder {
         timeline.moments_mut().add(recording.from, to, &moments);
     }
 
-    /// Records the step that has led from `before` to the cursor. `names` are those that limit the stage.
+    /// Records the step that has led from `before` to the cursor. `names` are the streams and apps to which
+    /// the stage is limited, if it is.
     pub(crate) fn record(
         &mut self,
         timeline: &mut Timeline,
@@ -237,7 +241,8 @@ impl Recorder {
             summary: None,
         });
         let sums_up = policy.telling == Telling::Summary;
-        // The part of an input begins after it, however many positions it has taken.
+        // For an input, the caller passes the cursor after the input as `before`, so equal positions mean
+        // that this step is an input.
         let input =
             if before.position == world.position() { timeline.inputs().last() } else { None };
         let mut new_action = None;
@@ -263,7 +268,7 @@ impl Recorder {
         let harms: Vec<&Harm> = world.harms().filter(|harm| harm.step >= step.first).collect();
         if input.is_none() && harms.is_empty() {
             let wait = untold_wait(timeline, &recording.moments, names, step);
-            // A step has only one caption, and its own comes first.
+            // A step has only one caption, so the wait is told only if the step has no story of its own.
             if wait.is_some() && windtunnel_captions::story(Names::new(world), &step).is_none() {
                 return recording.moments.extend(wait);
             }
@@ -278,7 +283,8 @@ impl Recorder {
         let is_wanted = || policy.tells_lesson_topic && lesson.is_about(timeline, step);
         let is_repeat =
             |harm: &&Harm| harm.grew_before.is_some_and(|at| world.now() < at + HARM_REPEAT_TIME);
-        // The caption keeps count without a moment for each message.
+        // More of the same harm needs no moment for each message: the caption reads its number from the
+        // world.
         if (recording.busy || recording.has_burst)
             && !harms.is_empty()
             && harms.iter().all(is_repeat)
@@ -368,8 +374,8 @@ impl Recorder {
     }
 }
 
-/// Returns the moment of the latest step, which has this story. Events before `since` do not count as actions
-/// of the user.
+/// Creates the moment for the latest step, with `story` as its story. Events before `since`, such as the
+/// setup of a playground, do not count as actions of the user.
 fn make_moment(timeline: &Timeline, step: Hop, story: Story, busy: bool, since: EventId) -> Moment {
     let names = Names::new(timeline.world());
     let event = story.caption.event.unwrap_or(step.first);

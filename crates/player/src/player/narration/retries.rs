@@ -14,8 +14,9 @@ use crate::player::timeline::moments::{Moment, Reason};
 /// The virtual time between two searches for a wait that has not been told.
 const SEARCH_INTERVAL: Span = Span::millis(500);
 
-/// Returns the moment that tells of a wait after the latest step, unless one has been told since the last
-/// fault or repair. `recorded` are the moments that are not on the timeline yet.
+/// Returns a moment that says that a mirror or source is only waiting to retry. Returns `None` if such a wait
+/// has already been told since the last fault or repair. `recorded` are the moments that are not on the
+/// timeline yet.
 pub(super) fn untold_wait(
     timeline: &Timeline,
     recorded: &[Moment],

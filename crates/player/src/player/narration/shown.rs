@@ -31,7 +31,8 @@ pub(crate) fn hides_caption(shown: &[Entity], world: &World, caption: &Caption) 
     caption.entities().chain(&origin).any(|entity| shown.hides(entity))
 }
 
-/// Returns the origin of the mirror or source that a caption is about. The caption has it only as text.
+/// If `caption` is about a mirror or source, returns the origin stream. The caption names the origin only as
+/// text, so `Caption::entities` does not include it.
 fn told_origin(world: &World, caption: &Caption) -> Option<Entity> {
     let event = world.past().event(caption.event?)?;
     let EventKind::Note(Note::Server(server::Note::Sourcing { source, .. })) = &event.kind else {
@@ -53,8 +54,10 @@ pub(super) fn hides_copy(
         .contains(&StreamName { cluster: origin.cluster, name: origin.name.clone() })
 }
 
-/// Returns whether a moment is told whatever the stage shows: it is the user's last fault or change, or
-/// follows from a command of a console.
+/// Returns whether `moment` gets a caption even if the stage hides its stream or app.
+///
+/// If the last input is not a call (a fault, for example), this holds for the moments at the time of that
+/// input. Otherwise it holds for the moments that follow from a console's command.
 pub(crate) fn is_always_told(timeline: &Timeline, moment: &Moment) -> bool {
     if let Some(last) = timeline.inputs().last()
         && !matches!(last.input, Input::Call { .. })

@@ -47,7 +47,10 @@ impl Cause {
         }
     }
 
-    /// Returns whether a moment gets a caption of its own after the summary.
+    /// Returns whether `moment` gets a caption of its own after `summary`.
+    ///
+    /// Only a later result or effect can. If the action caused `moment`, it must also weigh at least
+    /// `MIN_NEWS_WEIGHT`, and must not be a result of the user's call.
     pub(super) fn is_sequel(self, summary: &Moment, moment: &Moment) -> bool {
         if moment.cursor.position <= summary.cursor.position || !moment.is_outcome() {
             return false;
@@ -72,7 +75,8 @@ impl Cause {
         let Some(effect) = effects().max_by_key(|it| it.weight()) else {
             return Some(answer.clone());
         };
-        // What several streams do with a message says more than its ack.
+        // If streams keep or remove the message in two different ways, those two effects say more than the
+        // ack.
         if answer.topic() == Some(Topic::Ack) && is_about_retention(effect) {
             let others =
                 effects().filter(|it| is_about_retention(it) && it.kind() != effect.kind());
@@ -96,7 +100,8 @@ impl Cause {
             return caused().filter(|it| it.cursor.at == self.at).max_by_key(|it| it.weight());
         }
         let last = caused().next_back()?;
-        // An error that a command expects is immediately followed by its next request. Any other is final.
+        // A command that expects a lookup to fail sends its next request at once. So if the failed lookup is
+        // still the last moment, the error is the command's result.
         if last.topic() == Some(Topic::LookupFails) {
             return Some(last);
         }
@@ -125,7 +130,8 @@ impl Attention {
         }
     }
 
-    /// Returns whether a moment of the world's latest step is an outcome of the action, or news.
+    /// Returns whether `moment`, from the world's latest step, may have a caption: it follows from the
+    /// action, or is news. If not, the recorder drops the moment's story.
     pub(super) fn admits(&mut self, world: &World, moment: &Moment) -> bool {
         let (Some(action), Some(story)) = (self.action, &moment.story) else { return true };
         let is_important = story.caption.fault || story.weight >= MIN_NEWS_WEIGHT;
@@ -163,7 +169,8 @@ fn call_of<'a>(world: &'a World, event: &Event) -> Option<&'a client::OpRecord> 
     }
 }
 
-/// Returns an event of the input from which this event follows; none if it has happened by itself.
+/// Traces `event` back to the input that caused it, and returns an event of that input. Returns `None` if no
+/// input is found, as for a heartbeat, which begins with a timer.
 pub(crate) fn origin(world: &World, event: EventId) -> Option<EventId> {
     let event = world.past().event(event)?;
     // A call of the user belongs to its input, even if a timeout or another fault ends it.

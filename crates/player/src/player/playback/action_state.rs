@@ -50,7 +50,8 @@ impl Playback {
         self.action_state_with(|| self.pending())
     }
 
-    /// Returns [`Self::action_state`] for a caller that may know what is pending, which is slow to find.
+    /// Returns the same as [`Self::action_state`], but gets the pending work from `pending`. That work is
+    /// slow to find, so a caller that already has it can pass it in.
     pub(crate) fn action_state_with(
         &self,
         pending: impl FnOnce() -> Poll<Vec<Pending>>,
@@ -93,13 +94,16 @@ impl Playback {
         self.forecast.borrow_mut().pending(&self.timeline)
     }
 
-    /// Returns whether the last question about the future is still unanswered.
+    /// Returns whether the last call of `pending` ran out of its slice. If so, the player asks for another
+    /// animation frame, and continues the forecast then.
     pub fn is_forecasting(&self) -> bool {
         self.forecast.borrow().is_unfinished
     }
 
-    /// Returns whether a frame is in flight whose root cause is the latest action or follows it, and is not a
-    /// timer. Hidden frames count too, because they can have visible effects.
+    /// Returns whether the latest action still has frames in flight, for at most `MAX_SPREADING_TIME`.
+    ///
+    /// A frame counts if its root cause is not a timer, and is no older than the action. Hidden frames count
+    /// too, because they can have visible effects.
     fn is_spreading(&self) -> bool {
         let world = self.world();
         let mut inputs = self.timeline.inputs_before(world.position()).iter();
@@ -119,7 +123,8 @@ pub(crate) struct ForecastCache {
     /// The branch and the last input of the world from which it was made.
     made_after: Option<(BranchId, Option<LoggedInput<Input>>)>,
     is_unfinished: bool,
-    /// The number of questions that it has left unanswered.
+    /// The number of calls of `pending` that ran out of their slice. The playback bar has this number in its
+    /// cache key, so that it is built again while the forecast is unfinished.
     pub(crate) interruptions: u64,
 }
 
@@ -140,7 +145,8 @@ impl ForecastCache {
         answer
     }
 
-    /// Returns whether the forecast has run through the world at the cursor.
+    /// Returns whether the cached forecast can be reused at the cursor: it covers the world there, on the
+    /// same branch, and no input has made it outdated.
     fn applies_to(&self, timeline: &Timeline) -> bool {
         let world = timeline.world();
         let (Some(forecast), Some((branch, last_input))) = (&self.forecast, &self.made_after)
@@ -152,7 +158,8 @@ impl ForecastCache {
         }
         let earlier = timeline.inputs_before(forecast.start().position);
         let later = &timeline.inputs_before(world.position())[earlier.len()..];
-        // A busy program replies all the time. Only the work of the servers is asked about then.
+        // A busy program replies all the time. Its replies do not invalidate the forecast, which is then
+        // asked only about the work of the servers.
         let is_unchanged =
             later.is_empty() || (is_busy(world) && later.iter().all(|it| it.input.is_reply()));
         is_unchanged && earlier.last() == last_input.as_ref()

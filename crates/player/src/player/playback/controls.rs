@@ -39,7 +39,7 @@ impl Playback {
         of_step.or_else(|| self.controls()?.shown_names(&self.choices))
     }
 
-    /// Returns what is pending, without what the stage hides.
+    /// Returns `pending` without the entries about streams and apps that the stage hides.
     pub(crate) fn without_hidden(&self, mut pending: Vec<Pending>) -> Vec<Pending> {
         let world = self.world();
         shown::remove_hidden(&shown::entities(self.shown_names(), world), world, &mut pending);
@@ -64,7 +64,8 @@ impl Playback {
         states.into_iter().nth(index).filter(|state| matches!(state, ControlState::Switch(_)))
     }
 
-    /// Takes over those of these choices that the controls offer.
+    /// Sets `choices` from `chosen`, keeping only the sliders on which other controls depend. If `chosen` is
+    /// empty or no controls are in view, clears `choices`.
     pub(crate) fn set_choices(&mut self, chosen: &Values) {
         self.choices = match self.controls() {
             Some(controls) if !chosen.is_empty() => controls.choices(chosen),
@@ -75,7 +76,7 @@ impl Playback {
 
 /// The author's captions.
 impl Playback {
-    /// Lets their conditions count from this moment, at which the user acts.
+    /// Notes that the user acts now, so that the conditions of the author's captions count from this moment.
     pub(crate) fn note_press(&mut self) {
         if self.playground().is_some_and(|it| it.captions().is_some()) {
             self.author_captions.count_from_now(&self.timeline);
@@ -90,8 +91,10 @@ impl Playback {
         }
     }
 
-    /// Returns the author's caption, unless something comes first that its conditions do not mention: a
-    /// failed press, or new harm.
+    /// Returns the author's caption, or `None` if the automatic caption should be shown.
+    ///
+    /// A failed press or new harm takes precedence, unless the conditions of the author's caption mention it.
+    /// For example, a caption that does not ask for the count of lost messages cannot hide a new loss.
     pub(crate) fn author_caption(&self) -> Option<&ShownCaption> {
         let shown = self.author_captions.shown.as_ref()?;
         if self.policy().tells_hops() || self.timeline.is_following() {

@@ -1,5 +1,6 @@
-//! Harm comes first in the caption. This decides when: from the step at which it grows until it has been
-//! read, for as long as it goes on, and again as the outcome of the action that has caused it.
+//! Decides when harm takes the place of other captions: from the step at which the harm grows until the user
+//! has had time to read it, for as long as it keeps growing, and again as the outcome of the action that
+//! caused it.
 //!
 //! The sentence is written again from the world on the screen, so its number is never out of date.
 
@@ -22,7 +23,8 @@ use crate::player::timeline::moments::{Moment, Reason};
 
 /// The longest virtual time between two messages of a harm that counts as going on.
 const MAX_GAP: Span = Span::secs(5);
-/// The most characters in a caption that has the news after a harm too. A figure has room for them.
+/// The length limit, in characters, for a caption that joins harm and later news. A figure has room for that
+/// much text.
 const MAX_JOINED_CHARS: usize = 165;
 
 /// Harm that takes precedence over every other caption.
@@ -35,8 +37,11 @@ pub struct HarmNews {
 }
 
 impl Playback {
-    /// Returns the harm that the caption tells of, while it is new: it has not been read yet, it goes on, or
-    /// nothing else has happened since. It is none while a failed press is being read.
+    /// Returns the harm in the caption, if it is still new.
+    ///
+    /// While apps run by themselves, harm is new only if it is unread or has grown within `MAX_GAP`.
+    /// Otherwise it is new for as long as it has the caption. Returns `None` while a failed press is being
+    /// read.
     pub fn harm_news(&self) -> Option<HarmNews> {
         let world = self.world();
         let harms = self.told_harms();
@@ -76,8 +81,8 @@ impl Playback {
         Some(story)
     }
 
-    /// Returns the caption of the current moment, if that is news that has followed the harm. Among steady
-    /// traffic, it would come and go.
+    /// Returns the caption to append to the sentence about `harms`: the current moment's caption, if that
+    /// moment is later news. Returns `None` during steady traffic, where the appended text would come and go.
     fn news_after(&self, harms: &[&Harm]) -> Option<&Caption> {
         let moment = self.current_moment()?;
         let is_later = harms.iter().all(|harm| harm.grew.position < moment.cursor.position);
@@ -89,7 +94,8 @@ impl Playback {
         Some(&moment.story.as_ref()?.caption)
     }
 
-    /// Returns the harms that the caption tells of: the latest, and those that come with it.
+    /// Returns the harms for the caption: the latest harm, all unread harms, and harms that grew at about the
+    /// same time as the latest. The list is empty if the caption is about something else.
     fn told_harms(&self) -> Vec<&Harm> {
         let mut harms = self.harms_in_view();
         let Some(latest) = harms.iter().copied().max_by_key(|harm| harm.grew) else { return harms };
@@ -97,7 +103,8 @@ impl Playback {
         if !(is_unread || self.has_last_word(latest)) || self.gives_way(latest) {
             return Vec::new();
         }
-        // Several harms that go on would take turns with each message.
+        // Without a window, harms that keep growing would replace each other in the caption with each
+        // message.
         let runs_by_itself = is_busy(self.world()) || self.policy().is_guided;
         let window = if runs_by_itself { MAX_GAP } else { Span::ZERO };
         harms.retain(|harm| self.is_unread(harm) || latest.grew.at <= harm.grew.at + window);
@@ -127,7 +134,11 @@ impl Playback {
         self.feedback.harms.get(&harm.kind).is_some_and(|reading| reading.due_ms > 0.0)
     }
 
-    /// Returns whether nothing was told after a harm, or else the part that has told of it ends here.
+    /// Returns whether `harm` may stay in the caption after it has been read.
+    ///
+    /// It may stay if the current moment is no later than `harm`, or is itself about harm. It also returns at
+    /// the last moment of a part that includes harm, so that an action ends with the harm as its outcome,
+    /// unless the recorder has a summary to show.
     fn has_last_word(&self, harm: &Harm) -> bool {
         let Some(moment) = self.current_moment() else { return true };
         if moment.cursor.position <= harm.grew.position || moment.is_harm() {
@@ -142,8 +153,11 @@ impl Playback {
                 .is_some_and(|it| moments.in_part(it).iter().any(Moment::is_harm))
     }
 
-    /// Returns whether the caption belongs to a failed press, or for a while to an answer or to news that
-    /// harm which has been read would otherwise hide for ever.
+    /// Returns whether harm must leave the caption to a failed press or to the current moment.
+    ///
+    /// A failed press wins if it failed after `latest` grew, and otherwise for `MAX_READ_MS`. During steady
+    /// traffic, a moment that is neither harm nor routine wins for `MAX_READ_MS`, once all harm has been
+    /// read. Without that rule, harm that keeps growing would hide every answer and all news.
     fn gives_way(&self, latest: &Harm) -> bool {
         let feedback = &self.feedback;
         if let Some(failure) = self.current_failure()

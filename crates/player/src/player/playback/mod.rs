@@ -1,8 +1,8 @@
-//! Takes one step or applies one input, and does what follows from that. Its moment is recorded, and the
-//! lesson and the console may apply new inputs.
+//! Takes one step or applies one input, and handles the consequences: the `Recorder` records the moment, and
+//! the lesson and the console may apply new inputs.
 //!
-//! The [`Playback`] owns the timeline and all that reacts to its cursor. It has no loop and knows nothing of
-//! modes: these decide how many steps are taken, and when.
+//! The [`Playback`] owns the timeline and everything that reacts to its cursor. It has no loop and knows
+//! nothing of the runner's modes, which decide how many steps are taken, and when.
 
 pub(super) mod action_state;
 mod controls;
@@ -52,7 +52,7 @@ pub struct Playback {
     pub(super) playground: Option<Arc<Lesson>>,
     /// The values of the sliders that decide what is shown; empty until the user has moved one.
     pub(super) choices: Values,
-    /// It is only a cache, so it is filled while playback is read.
+    /// The latest forecast. It is in a `RefCell` because queries that take `&self` fill the cache.
     pub(super) forecast: RefCell<ForecastCache>,
     /// The next time at which the console must be polled, even if nothing happens until then.
     wake_at: Option<Time>,
@@ -156,8 +156,8 @@ impl Playback {
 
 /// Steps and inputs.
 impl Playback {
-    /// Advances by one position. Returns the hop there, if it is one; the outer option is none if nothing
-    /// is left to do.
+    /// Advances by one position. If nothing is left to do, or a worker has to reply first, returns `None`.
+    /// Otherwise returns `Some(hop)`, where `hop` is `None` if nothing visible happens at the new position.
     pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
         let first = EventId(self.timeline.world().sim().trace().len());
         let before = self.timeline.cursor();
@@ -189,7 +189,8 @@ impl Playback {
         let wake = times.into_iter().flatten().filter(|at| *at > world.now()).min();
         if self.timeline.next_at().is_some_and(|next| wake.is_none_or(|wake| next <= wake)) {
             let has_advanced = self.advance().is_some();
-            // An event at the very time for which a command waits must not make it oversleep.
+            // If the event falls exactly on the time for which a command waits, poll now: the next call
+            // considers only later times.
             if wake == Some(self.world().now()) {
                 self.poll_console();
             }
@@ -304,8 +305,8 @@ impl Playback {
         }
     }
 
-    /// Makes a part of what was recorded outside a lookahead. It must be called before the cursor leaves the
-    /// end of its branch.
+    /// Adds the recorded moments to the timeline as a new part, except during a lookahead. Must be called
+    /// before the cursor leaves the end of its branch.
     pub(super) fn flush_moments(&mut self) {
         let telling = self.policy().telling;
         self.recorder.flush(&mut self.timeline, telling);
@@ -330,8 +331,8 @@ impl Playback {
 
 /// Branches.
 impl Playback {
-    /// Prepares for an input of the user at this moment. It replaces events that were run ahead and not
-    /// shown yet; events that were shown are kept as another branch.
+    /// Prepares for an input of the user at the cursor. If the events after the cursor were run ahead and
+    /// never shown, they are discarded. Otherwise they are kept, and the input goes on a new branch.
     pub(super) fn prepare_for_input(&mut self) {
         self.timeline.stop_following();
         self.feedback.dismiss_harm();
@@ -408,7 +409,8 @@ fn cancel_burst(world: &World) -> Option<Input> {
     Some(Input::Call { client: world.name(burst.process).to_owned(), call: Call::Cancel { op } })
 }
 
-/// Returns whether something that a console command may wait for is among the events since this one.
+/// Returns whether the console must be polled because of an event from `first` on: a call has ended, a
+/// message trace has arrived, or a command has read its consumer's last message.
 fn concerns_console(world: &World, first: EventId) -> bool {
     world.sim().trace().since(first).any(|event| match &event.kind {
         EventKind::Note(Note::Client(ClientNote::OpEnded { .. })) => true,

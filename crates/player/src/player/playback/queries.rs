@@ -106,7 +106,7 @@ impl Playback {
         caller.diagnose(&[CallId::Op(op)], Ending::Failed)
     }
 
-    /// Returns why a line that printed no error has not stored its message, if that is so.
+    /// If a console line printed no error but its message was not stored, returns the reason.
     pub fn silent_failure(&self, entry: &ConsoleEntry) -> Option<String> {
         windtunnel_diagnosis::silent_failure(entry, self.timeline.world(), self.timeline.facts())
     }
@@ -117,7 +117,7 @@ impl Playback {
         let timeline = &self.timeline;
         let lesson = &self.lesson;
         let world = timeline.world();
-        // A branch beside the lesson has only the lesson's lines from before it left.
+        // A branch beside the lesson shows only the lesson's lines from before the fork.
         let until = lesson.left_at(timeline).unwrap_or(u64::MAX);
         let lesson_session = lesson.playthrough().map(Playthrough::session).into_iter();
         let lesson_entries = lesson_session
@@ -154,7 +154,8 @@ impl Playback {
         self.policy().may_skip_to_retry() && !self.timeline.is_following()
     }
 
-    /// Returns the talk on the stage, played to its end, whatever the speaker has done beside it.
+    /// Returns the reference run of the talk on the stage, once that run has been played to its end. The
+    /// speaker's own actions are not part of it.
     pub(crate) fn complete_talk(&self) -> Option<&Autoplay> {
         if self.is_talk() { self.lesson.complete_run() } else { None }
     }

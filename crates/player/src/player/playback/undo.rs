@@ -78,7 +78,7 @@ impl UndoStack {
         Some(entry)
     }
 
-    /// Returns the sentence about the last undo, if that has led to this position.
+    /// If the last undo led to `position`, returns its sentence: "Undone: …".
     pub(crate) fn undone_at(&self, position: u64) -> Option<&str> {
         self.undone.as_ref().filter(|(at, _)| *at == position).map(|(_, sentence)| &**sentence)
     }

@@ -55,7 +55,8 @@ pub(super) fn terminated(run: &SettledRun) -> Readings {
     })
 }
 
-/// Counts the messages of a consumer whose deliveries are wanted.
+/// Counts the consumer's messages whose deliveries satisfy `is_wanted`. If the log has forgotten old
+/// messages, returns `Value::AtLeast`.
 fn count_in(log: &ConsumerLog, is_wanted: impl Fn(&Deliveries) -> bool) -> Value {
     let count = log.deliveries_from(0).filter(|(_, it)| is_wanted(it)).count() as u64;
     if log.detailed_from > 1 { Value::AtLeast(count) } else { Value::Count(count) }

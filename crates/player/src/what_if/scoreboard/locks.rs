@@ -70,8 +70,8 @@ pub(super) fn takeovers(run: &SettledRun) -> Readings {
     })
 }
 
-/// Counts, for each app, the renewals that were rejected because its key was gone. Until then, it believed
-/// that it led.
+/// Counts, for each app, the renewals that were rejected because the app's key was gone. Until the rejection,
+/// the app believed that it still held the lock.
 pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
     let mut losses = Vec::new();
     let mut previous: BTreeMap<&str, &TrackedMessage> = BTreeMap::new();

@@ -1,5 +1,5 @@
-//! The rows that count messages by stream. Those with the label of a count of *Results* add up to that count,
-//! except that a message counts once for each copy that missed it.
+//! The rows that count messages by stream. If rows have the label of a count in *Results*, they add up to
+//! that count, except that a missed message counts once for each copy that missed it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,8 +13,8 @@ use super::locks;
 use super::reading::{Readings, Subject, Value, sums};
 use crate::what_if::settled::SettledRun;
 
-/// Returns the parts of a count of the results. Messages whose stream is unknown count for the run, and so
-/// do those of a failover, which concerns two streams.
+/// Splits one count of the results by stream. A message goes under `Subject::Run` if its stream is unknown,
+/// or if the count is about a failover, which concerns two streams.
 pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let mut parts: Vec<(StreamKey, u64)> = Vec::new();
     if count == Count::Missed {
@@ -64,7 +64,8 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
     readings
 }
 
-/// Returns the stream that has the subject of a message which no stream has stored.
+/// Returns the stream that an unstored message was meant for, judging by its subject. Returns `None` if no
+/// stream matches, or a failover has made the answer ambiguous.
 fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
     let jetstream = world.jetstream_of(world.process(message.client.as_ref()?)?);
     let streams = world.streams();
@@ -85,8 +86,8 @@ fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
     with_subject.min_by_key(|stream| stream.jetstream != jetstream).map(|stream| stream.key())
 }
 
-/// Leaves out the buckets that serve as locks. Each turn of an elector is a write, which is rejected unless
-/// it leads, so their numbers only tell how long the run was.
+/// Leaves out the buckets that serve as locks. An elector writes on each turn, and the write is rejected
+/// unless that elector leads, so the counts of such a bucket only show how long the run was.
 fn without_locks(run: &SettledRun, mut readings: Readings) -> Readings {
     for lock in locks::find(run) {
         readings.remove(&Subject::Stream(lock.stream));

@@ -46,7 +46,7 @@ pub(super) enum Value {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Measured {
     pub(super) length: Span,
-    /// The least difference that someone could notice. A tenth of the length is never noticed either.
+    /// The least difference that a user could notice. A difference below a tenth of `length` is ignored too.
     pub(super) resolution: Span,
     /// True if it may have gone on after the end of the measurement.
     pub(super) is_open: bool,
@@ -85,7 +85,8 @@ impl Value {
     pub(super) fn differs_from(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Time(a), Self::Time(b)) => a.exceeds(b) || b.exceeds(a) || a.hits_other_app(b),
-            // The counts say that there was nothing to measure.
+            // A time that only one run has is no difference: the rows with counts already show that the other
+            // run had nothing to measure.
             (Self::Time(_), Self::Missing) | (Self::Missing, Self::Time(_)) => false,
             _ => self != other && !(self.is_zero() && other.is_zero()),
         }

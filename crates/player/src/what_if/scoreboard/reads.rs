@@ -38,7 +38,8 @@ pub(super) fn histories(run: &SettledRun) -> Readings {
     })
 }
 
-/// Returns the latest answers that each app got, for the calls in which `read` finds the name of something.
+/// Returns the latest answers that each app got, for each consumer, key or object that it read. `read`
+/// returns the name of that thing for a call, or `None` to skip the call.
 fn answers(run: &SettledRun, read: impl Fn(&Call, &CallOutcome) -> Option<String>) -> Readings {
     let mut answers: BTreeMap<Subject, Vec<String>> = BTreeMap::new();
     for (process, _, client) in run.world.clients() {

@@ -10,7 +10,8 @@ use windtunnel_engine::world::{ClusterId, ConsumerView, World};
 use super::reading::{Readings, Subject, flags, sums};
 use crate::what_if::settled::SettledRun;
 
-/// The number of deliveries from which a message in a run without an end counts as still being redelivered.
+/// In a run that has not settled, an unacknowledged message with at least this many deliveries counts as
+/// still being redelivered, rather than as waiting for an ack.
 const MANY_DELIVERIES: u64 = 3;
 
 pub(super) fn programs(run: &SettledRun) -> Readings {
@@ -74,7 +75,8 @@ pub(super) fn publishers(run: &SettledRun) -> Readings {
     flags(publishers)
 }
 
-/// Returns the run if it has not settled, unless another row says what goes on in it.
+/// Flags `Subject::Run` if the run has not settled in time, unless `publishers` or `redeliveries` already
+/// shows the reason.
 pub(super) fn run(run: &SettledRun) -> Readings {
     let is_explained = !publishers(run).is_empty() || !redeliveries(run).is_empty();
     flags((run.has_reached_limit && !is_explained).then_some(Subject::Run))
@@ -98,7 +100,7 @@ pub(super) fn copies(run: &SettledRun) -> Readings {
     sums(sourcings.iter().map(|it| (stream(&run.world, it.cluster, it.stream), it.behind)))
 }
 
-/// Counts the messages without an ack for each consumer, if their number of deliveries is wanted.
+/// Counts each consumer's unacknowledged messages whose number of deliveries satisfies `is_wanted`.
 fn count_unacked(run: &SettledRun, is_wanted: impl Fn(u64) -> bool) -> Readings {
     let mut messages = Vec::new();
     for view in run.world.consumers().iter().filter(|view| !view.is_hidden()) {
