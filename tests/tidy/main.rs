@@ -6,7 +6,6 @@
 #![allow(clippy::expect_used, reason = "what goes wrong here is to stop the test")]
 
 mod cycles;
-mod test_targets;
 
 use std::fs;
 use std::path::Path;
@@ -314,8 +313,7 @@ fn the_repository_is_tidy() {
         assert!(files.iter().any(|file| file.path == expected), "{expected} was not looked at");
     }
     let of_files = files.iter().flat_map(|file| RULES.iter().flat_map(|rule| rule(file)));
-    let findings: Vec<String> =
-        of_files.chain(cycles::findings(&files)).chain(test_targets::findings(&files)).collect();
+    let findings: Vec<String> = of_files.chain(cycles::findings(&files)).collect();
     assert!(findings.is_empty(), "{} findings:\n{}", findings.len(), findings.join("\n"));
 }
 

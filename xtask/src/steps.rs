@@ -102,7 +102,7 @@ const STEPS: &[TestStep] = &[
         suite: Suite::Main,
         lane: Lane::Engine,
         requires: &[],
-        run: native,
+        run: |sh| Ok(cargo(sh, "test").arg("--quiet").run()?),
     },
     TestStep {
         name: "sweeps",
@@ -257,13 +257,6 @@ impl Suite {
     pub(crate) fn steps(self) -> Vec<&'static TestStep> {
         STEPS.iter().filter(|step| self == Self::Full || step.suite == self).collect()
     }
-}
-
-fn native(sh: &Shell) -> Result<()> {
-    // The engine and its unit tests each begin with half a minute of work for one core, so they are compiled
-    // side by side. Cargo would leave the tests for last.
-    cargo(sh, "test").args(["--quiet", "--no-run", "--bin=bridge", "--test=engine"]).run()?;
-    Ok(cargo(sh, "test").arg("--quiet").run()?)
 }
 
 fn lint_rust(sh: &Shell) -> Result<()> {
