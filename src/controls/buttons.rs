@@ -4,58 +4,31 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_lesson::controls::{Control, ControlState, Switch};
+use web_sys::{Element, MouseEvent};
+use windtunnel_lesson::controls::Control;
+use windtunnel_shapes::{Shape, html};
 
 use super::{Block, OwnError, setting};
 use crate::browser::read_file::{read_file, take_chosen_file};
-use crate::widgets::translation::phrase;
+use crate::widgets::svg::Markup;
 
-pub(super) fn button(block: Block, index: usize, control: &Control) -> AnyView {
-    let is_first = move || block.first_button.get() == Some(index);
-    view! {
-        <button type="button" class="btn" class:pri=is_first on:click=move |_| block.press(index, None)>
-            {control.label.clone()}{setting(control)}
-        </button>
-    }
-    .into_any()
-}
-
-/// Draws a switch: as a button that says what it will do if it has two labels, else as a checkbox.
-pub(super) fn switch(block: Block, index: usize, control: &Control, switch: &Switch) -> AnyView {
-    let state = block.state(index);
-    let is_on = move || state.get() == ControlState::Switch(true);
-    let label = control.label.clone();
-    let Some(label_when_on) = switch.label_when_on.clone() else {
-        // The click must not toggle the checkbox: it shows the state of the world.
-        let press = move |event: web_sys::MouseEvent| {
+/// Draws a button or a switch.
+pub(super) fn button(block: Block, index: usize) -> AnyView {
+    let shape = move || {
+        let button = block.view.with(|view| html::button(view.as_ref()?, index));
+        button.unwrap_or_else(|| Shape::new("button"))
+    };
+    let press = move |event: MouseEvent| {
+        let target: Element = event_target(&event);
+        if target.local_name() == "input" {
+            // The click must not toggle the checkbox: it shows the state of the world.
             event.prevent_default();
             request_animation_frame(move || block.press(index, None));
-        };
-        return view! {
-            <label class="check">
-                <input type="checkbox" role="switch" prop:checked=is_on on:click=press/>
-                {label}{setting(control)}
-            </label>
+        } else if let Ok(Some(_)) = target.closest("button") {
+            block.press(index, None);
         }
-        .into_any();
     };
-    let is_first = move || block.first_button.get() == Some(index);
-    let label_for = move |is_on| if is_on { label_when_on.clone() } else { label.clone() };
-    let other_label = label_for.clone();
-    view! {
-        <button
-            type="button"
-            class="btn"
-            class:pri=is_first
-            class:on=is_on
-            data-other-label=move || other_label(!is_on())
-            on:click=move |_| block.press(index, None)
-        >
-            {move || phrase(label_for(is_on()))}
-            {setting(control)}
-        </button>
-    }
-    .into_any()
+    view! { <Markup shape on:click=press/> }.into_any()
 }
 
 /// Draws a file picker. The file's name becomes its value, and that of the field with the same name.

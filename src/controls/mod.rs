@@ -14,11 +14,13 @@ use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, 
 use windtunnel_model::controls::ControlsView;
 use windtunnel_panels::lesson_panel::TermMarker;
 use windtunnel_player::PlayerCommand;
+use windtunnel_shapes::html;
 
 use crate::actions::names::named_phrase;
 use crate::browser::focus::{is_focused, move_to_stage};
 use crate::state::handle::PlayerHandle;
 use crate::widgets::definition;
+use crate::widgets::svg::fixed_markup;
 use crate::widgets::translation::replaced;
 
 pub(crate) use chart::LiveChart;
@@ -34,7 +36,6 @@ struct Block {
     view: Memo<Option<Arc<ControlsView>>>,
     /// The states in `view`. They change far less often, so a frame does not wake every control.
     states: Memo<Vec<ControlState>>,
-    first_button: Memo<Option<usize>>,
     /// The values of the sliders that decide what is shown. The player keeps them, since the stage follows.
     choices: Memo<Values>,
     /// The values of the other fields and sliders that are not bound to a value in the world.
@@ -150,7 +151,6 @@ pub(crate) fn ControlList(
             controls: StoredValue::new(Arc::clone(&controls)),
             view,
             states: part_of(view, |view| view.states.clone()),
-            first_button: part_of(view, ControlsView::first_button),
             choices: part_of(view, |view| view.choices.clone()),
             values: RwSignal::default(),
             own_error: RwSignal::new(None),
@@ -178,26 +178,24 @@ pub(crate) fn ControlList(
 /// Draws a control, and its error after it.
 fn control(block: Block, index: usize, control: &Control) -> AnyView {
     let error = block.error(index);
-    let (class, drawn) = match &control.kind {
+    let drawn = match &control.kind {
         ControlKind::Show(_) => return ().into_any(),
-        ControlKind::Heading => {
-            return view! { <h3 class="controls__heading">{control.label.clone()}</h3> }.into_any();
+        ControlKind::Heading => return fixed_markup(html::heading(control)),
+        ControlKind::Button | ControlKind::Switch(_) => buttons::button(block, index),
+        ControlKind::File => buttons::file(block, index, control),
+        ControlKind::Field => inputs::field(block, index, control),
+        ControlKind::Slider(steps) if steps.has_quantities() => {
+            inputs::slider(block, index, control, steps)
         }
-        ControlKind::Button => ("control--button", buttons::button(block, index, control)),
-        ControlKind::Switch(switch) => {
-            ("control--button", buttons::switch(block, index, control, switch))
-        }
-        ControlKind::File => ("control--file", buttons::file(block, index, control)),
-        ControlKind::Field => ("control--field", inputs::field(block, index, control)),
-        ControlKind::Slider(steps) if !steps.has_quantities() => {
-            ("control--choice", inputs::radio_buttons(block, index, control, steps))
-        }
-        ControlKind::Slider(steps) => {
-            ("control--slider", inputs::slider(block, index, control, steps))
-        }
+        ControlKind::Slider(steps) => inputs::radio_buttons(block, index, control, steps),
     };
-    let is_main = control.is_main;
     let state = block.state(index);
+    let control = control.clone();
+    let class = move || {
+        let class = html::control_class(&control, &state.read(), block.is_figure);
+        // In a small window, a control stays in view with its error.
+        if error.read().is_some() { format!("{class} main") } else { class }
+    };
     let is_hidden = move || {
         let is_hidden = state.get() == ControlState::Hidden;
         // A hidden element loses the focus, and the keyboard would begin again at the top of the page.
@@ -207,16 +205,7 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
         is_hidden
     };
     view! {
-        <div
-            class=format!("control {class}")
-            class:main=move || is_main || error.read().is_some()
-            class:control--wide=control.is_wide
-            class:absent=move || block.is_figure && is_hidden()
-            data-control=index
-            hidden=move || !block.is_figure && is_hidden()
-        >
-            {drawn}
-        </div>
+        <div class=class data-control=index hidden=move || is_hidden() && !block.is_figure>{drawn}</div>
         {move || error.get().map(|why| view! {
             <p class="controls__error" id=error_id(index) role="alert">{named_phrase(block.player, why)}</p>
         })}
@@ -225,10 +214,8 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
 }
 
 /// Draws the name that NATS has for the setting of a control, if it has one.
-fn setting(control: &Control) -> Option<impl IntoView + use<>> {
-    let name = control.setting.clone()?;
-    // With a plain space, Orca spoke the label and this name as one word.
-    Some(view! { "\u{2005}" <code class="control__setting" translate="no">{name}</code> })
+fn setting(control: &Control) -> Option<AnyView> {
+    html::setting(control).map(fixed_markup)
 }
 
 /// Returns the ID of the element with the error of a control.

@@ -63,8 +63,7 @@
         reveal();
     };
     new IntersectionObserver(revealIfPassed, { threshold: [0, PASSED_RATIO] }).observe(figure);
-    // The instruction above the figure names each control that it asks for, in italics.
-    let missingUses = Math.max(1, figure.previousElementSibling?.querySelectorAll("em").length ?? 0);
+    let missingUses = Number(figure.getAttribute("data-presses"));
     let isRunning = false;
     const revealSoon = () => isRunning && missingUses <= 0 && setTimeout(reveal, WATCH_MS);
     /** @param {Event} event */

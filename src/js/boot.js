@@ -18,7 +18,7 @@
   /** What the live page shows while it opens its first world, or fetches a lesson. */
   const UNFINISHED = ".unopened, .workspace.loading, .figure-page.loading";
   /** What the start button of a playground's page stands for. */
-  const PLAY = '.page:not(.in-lesson) [data-testid="play"][aria-label="Play"]';
+  const PLAY = '.page:not(.in-lesson) [data-action="play"]';
   /** The windows in which a playground has only its main controls, as in `src/pages/playground.rs`. */
   const SMALL = matchMedia("(width < 900px), (height <= 560px)");
 
@@ -348,11 +348,10 @@
     // A lesson starts by itself, and in an embed the start button only asks for the engine.
     if (element.id === "start") return isEmbed ? undefined : firstOf([PLAY])?.click();
     const live = successor(element);
-    // A switch of the still keeps its label, so a second "Stop" does not mean "Start".
-    if (live?.dataset.otherLabel === element.textContent) return;
+    // The still does not change, so a second "Stop" does not mean "Start". And a figure may be playing already.
+    if (live?.getAttribute("data-action") !== element.getAttribute("data-action")) return;
     if (live instanceof HTMLInputElement && live.form) live.form.requestSubmit();
-    // The start page may be playing already.
-    else if (live?.ariaLabel === element.ariaLabel) live?.click();
+    else live?.click();
   }
 
   // Using the still

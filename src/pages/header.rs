@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
 use windtunnel_lesson::{page, playground};
 use windtunnel_player::saved::CUSTOM_TITLE;
-use windtunnel_shapes::LOGO;
+use windtunnel_shapes::html;
 
 use super::lesson::Steps;
 use super::playground_tabs::PlaygroundTabs;
@@ -22,6 +22,7 @@ use crate::state::panels::Panels;
 use crate::what_if::{RunSwitch, WhatIfMenu};
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::popover::Popover;
+use crate::widgets::svg::fixed_markup;
 use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -74,7 +75,7 @@ pub(crate) fn Header(
     view! {
         <header class="header workbar" class:comparing=is_comparing>
             <div class="header__place">
-                {(!embed).then(|| view! { <Brand/> })}
+                {(!embed).then(|| fixed_markup(html::brand()))}
                 <h1 class:unseen=has_tabs lang=player.lesson_lang()>{move || phrase(title.get())}</h1>
                 {move || has_tabs.get().then(|| view! { <PlaygroundTabs title/> })}
             </div>
@@ -186,19 +187,6 @@ fn full_page_link(player: PlayerHandle) -> impl IntoView {
         >
             <span class="wide-word">"Open in Windtunnel"</span>
             {Icon::Share.view()}
-        </a>
-    }
-}
-
-/// The name, with a link to the start page.
-#[component]
-pub(crate) fn Brand() -> impl IntoView {
-    view! {
-        <a class="brand" href="./" aria-label="Windtunnel" title="All playgrounds and lessons">
-            <svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true" class="brand__mark">
-                {LOGO.map(|(class, d)| view! { <path class=class d=d></path> })}
-            </svg>
-            <span translate="no">"Windtunnel"</span>
         </a>
     }
 }

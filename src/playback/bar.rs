@@ -38,6 +38,8 @@ const CLOCKS: [SpeedOption; 4] = [
 ];
 
 struct PlayButton {
+    /// The name by which `src/js/boot.js` knows what a press does.
+    action: &'static str,
     label: &'static str,
     icon: Icon,
 }
@@ -54,9 +56,9 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
     let repeats = flag(PlaybackView::repeats);
     let can_forward = flag(|bar| !bar.at_rest);
     let play = move || match (playing.get(), repeats.get()) {
-        (true, _) => PlayButton { label: "Pause", icon: Icon::Pause },
-        (_, true) => PlayButton { label: "Show again", icon: Icon::Restart },
-        _ => PlayButton { label: "Play", icon: Icon::Play },
+        (true, _) => PlayButton { action: "pause", label: "Pause", icon: Icon::Pause },
+        (_, true) => PlayButton { action: "repeat", label: "Show again", icon: Icon::Restart },
+        _ => PlayButton { action: "play", label: "Play", icon: Icon::Play },
     };
     let is_busy = flag(|bar| bar.playing || bar.working || bar.busy.is_some());
     let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
@@ -72,6 +74,7 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
                         type="button"
                         class="round play"
                         data-testid="play"
+                        data-action=move || play().action
                         aria-label=move || play().label
                         title=move || play().label
                         aria-disabled=move || (!can_play.get()).to_string()

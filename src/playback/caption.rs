@@ -7,6 +7,7 @@ use windtunnel_model::{Caption as CaptionModel, CaptionSpan, Following};
 use windtunnel_panels::lesson_panel::TermMarker;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
+use windtunnel_shapes::html;
 
 use crate::actions::entity_link::entity_link;
 use crate::actions::follow::follow_button;
@@ -15,7 +16,7 @@ use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
 use crate::widgets::definition;
-use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::svg::Markup;
 use crate::widgets::translation::replaced;
 
 #[component]
@@ -76,18 +77,8 @@ pub(crate) fn SkipButton() -> impl IntoView {
             focus::move_to_content();
         }
     });
-    view! {
-        <button
-            type="button"
-            class="btn ghost caption__skip"
-            class:absent=move || !can_skip.get()
-            aria-label="Skip ahead"
-            on:click=move |_| player.dispatch(PlayerCommand::Skip)
-        >
-            <span>"Skip ahead"</span>
-            {Icon::Skip.view()}
-        </button>
-    }
+    let skip = move |_| player.dispatch(PlayerCommand::Skip);
+    view! { <Markup shape=move || html::skip_button(can_skip.get()) on:click=skip/> }
 }
 
 /// Opens the console whenever playback shows a command's output, so that the audience of a presentation sees

@@ -1,6 +1,9 @@
 //! Icons as elements of the page.
 
 use leptos::prelude::*;
+use windtunnel_shapes::icon;
+
+use super::svg::fixed_markup;
 
 pub(crate) use windtunnel_shapes::Icon;
 
@@ -12,10 +15,6 @@ pub(crate) trait IconView {
 
 impl IconView for Icon {
     fn view(self) -> impl IntoView {
-        view! {
-            <svg class="icon" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
-                <path d=self.path()></path>
-            </svg>
-        }
+        fixed_markup(icon(self))
     }
 }

@@ -19,6 +19,7 @@ test.describe(() => {
     await page.goto("./");
     const href = await page.getByRole("link", { name: "Licences" }).getAttribute("href");
     const licences = await page.request.get(href);
+    expect(await licences.text()).toMatch(/===== The icons[\s\S]+Lucide Contributors/);
     expect(await licences.text()).toMatch(/===== serde v1[\s\S]+Permission is hereby granted/);
     const guide = page.locator("#guides").getByRole("link", { name: "Put it in your course" });
     await expect(guide).toHaveAttribute("href", GUIDE);

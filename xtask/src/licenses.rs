@@ -33,6 +33,9 @@ pub(crate) fn write(sh: &Shell, file: &Path) -> Result<()> {
         }
     }
     let mut contents = format!("{PREFACE}\n===== Windtunnel\n\n{}", sh.read_file("LICENSE")?);
+    // The crate with Lucide's drawings comes without their notice.
+    let icons = sh.read_file("crates/shapes/LICENSE-Lucide")?;
+    contents += &format!("\n===== The icons, from Lucide (https://lucide.dev)\n\n{icons}");
     for (text, crates) in by_text {
         contents += &format!("\n===== {}\n\n{text}\n", crates.join("\n===== "));
     }

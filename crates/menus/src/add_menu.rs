@@ -111,7 +111,7 @@ const APPS: &[AddMenuItem] = &[
     app("Worker", "worker", Icon::Cog, "Takes a task, works on it, then acks it"),
     app("Subscriber", "subscriber", Icon::Chart, "Gets every message on a subject"),
     app("Config watcher", "config", Icon::Sliders, "Watches a bucket and sees every change"),
-    app("Counter", "counter", Icon::PlusOne, "Adds 1 to a key. Two counters can conflict"),
+    app("Counter", "counter", Icon::Tally, "Adds 1 to a key. Two counters can conflict"),
     app("Service", "service", Icon::Beat, "Renews a key, which expires if the app dies"),
     app("Elector", "elector", Icon::Crown, "Competes for a key to become the leader"),
 ];

@@ -1,10 +1,13 @@
 //! Applications on the stage, with their buttons and their tasks, values or chunks.
 
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_model::{AppPill, Icon, Point};
-use windtunnel_query::format::px;
+use windtunnel_model::{AppPill, Icon};
 
+use super::icons::icon_at;
 use super::shape::{Shape, classes};
+
+/// The width and height of the icons on a card, in pixels.
+const ICON_SIZE: f64 = 16.0;
 
 /// Draws the card of an application. `focusable` makes a shape the part that takes the keyboard focus.
 pub(crate) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
@@ -14,7 +17,7 @@ pub(crate) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
         ProcState::Paused => "app paused",
         ProcState::Down => "app down",
     };
-    let icon = app.icon_at.map(|at| icon("app__icon", app.icon, at));
+    let icon = app.icon_at.map(|at| icon_at("app__icon", app.icon, at, ICON_SIZE));
     let flags = [
         ("selected", app.selected),
         ("hot", app.highlighted),
@@ -32,16 +35,11 @@ pub(crate) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
     if app.slides { card.sliding(format!("sliding {}", app.entity.id()), rect.x) } else { card }
 }
 
-fn icon(class: &'static str, icon: Icon, centre: Point) -> Shape {
-    let transform = format!("translate({} {})", px(centre.x - 8.0), px(centre.y - 8.0));
-    Shape::path(class, icon.path()).attr("transform", transform)
-}
-
 /// Draws the button of an application.
 fn app_button(app: &AppPill) -> Option<Shape> {
     let button = app.button.as_ref()?;
     let rect = button.rect;
-    let icon_shape = icon("press__icon", Icon::Send, rect.centre());
+    let icon_shape = icon_at("press__icon", Icon::Send, rect.centre(), ICON_SIZE);
     let plate = Shape::rect("press__plate", rect, 8.0)
         .button(&button.a11y)
         .attr("aria-disabled", (!button.enabled).to_string());

@@ -1,10 +1,14 @@
 //! Clusters on the stage: their panels, their health, and the buttons that fold them.
 
-use windtunnel_model::{ClusterPanel, Health, Point, Rect, Tone};
+use windtunnel_model::{ClusterPanel, Health, Icon, Point, Rect, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::px;
 
+use super::icons::icon_at;
 use super::shape::{Shape, classes, cross_path};
+
+/// The width and height of the arrows on the button that folds a cluster, in pixels.
+const FOLD_ICON_SIZE: f64 = 13.0;
 use super::signs::{HEALTH, hit_area};
 
 /// Returns the optional CSS classes of a cluster, each with whether it applies.
@@ -84,23 +88,11 @@ fn health(health: Health, Point { x, y }: Point) -> Shape {
 pub(crate) fn fold(cluster: &ClusterPanel) -> Option<Shape> {
     let fold = &cluster.fold;
     let Entity::Cluster(n) = cluster.entity else { return None };
-    let Point { x, y } = fold.rect.centre();
-    // The arrows point apart if the button unfolds, and towards each other if it folds.
-    let d = if fold.folded {
-        format!("M{} {}h5v5m0-5l-4 4M{} {}v5h5m-5 0l4-4", px(x), px(y - 5.0), px(x - 5.0), px(y))
-    } else {
-        format!(
-            "M{} {}v4h4m-4 0l4-4M{} {}h4v4m0-4l-4 4",
-            px(x + 1.0),
-            px(y - 5.0),
-            px(x - 5.0),
-            px(y + 1.0)
-        )
-    };
+    let icon = if fold.folded { Icon::Unfold } else { Icon::Fold };
     let button = Shape::rect("fold__plate", fold.rect, 7.0)
         .button(&fold.a11y)
         .attr("aria-expanded", (!fold.folded).to_string())
         .title(&fold.a11y);
     let group = Shape::group("fold").key(format!("fold {n}")).attr("data-fold", n.to_string());
-    Some(group.child(button).child(Shape::path("fold__icon", d)))
+    Some(group.child(button).child(icon_at("fold__icon", icon, fold.rect.centre(), FOLD_ICON_SIZE)))
 }

@@ -1,5 +1,6 @@
-//! Turns the view model into shapes: trees of SVG elements as plain data. The page puts them into the DOM;
-//! this crate must never know the browser, nor look into a world: all that it draws is in the model.
+//! Turns the view model into shapes: trees of SVG or HTML elements as plain data. The page puts them into the
+//! DOM, and the site writes them as text. This crate must never know the browser, nor look into a world: all
+//! that it draws is in the model.
 //!
 //! The stage is [`background`], [`topology`] and [`motion()`], in this order. Colours and most strokes come
 //! from the style sheets, by class.
@@ -9,6 +10,8 @@ mod chart;
 mod clusters;
 mod consumers;
 mod diagram;
+pub mod html;
+mod icons;
 mod links;
 mod motion;
 pub mod plot;
@@ -23,8 +26,9 @@ mod tokens;
 
 pub use chart::chart;
 pub use diagram::diagram;
+pub use icons::icon;
 pub use motion::motion;
-pub use shape::{LOGO, Shape, view_box};
+pub use shape::{Shape, view_box};
 pub use stage::{background, topology};
 pub use symbols::{sign_path, symbol_path};
 pub use tokens::SLIDE_ATTRIBUTE;

@@ -7,7 +7,7 @@ use windtunnel_query::Entity;
 use windtunnel_query::format::{decimal, px, rounded};
 
 /// The lines of the logo, 24 by 24, each with its class.
-pub const LOGO: [(&str, &str); 3] = [
+const LOGO: [(&str, &str); 3] = [
     ("brand__a", "M2 7c5-3 9 3 20-1"),
     ("brand__b", "M2 12c6-3 10 3 20 0"),
     ("brand__c", "M2 17c5-2 9 3 20 1"),
@@ -126,6 +126,12 @@ impl Shape {
     /// Adds an attribute.
     pub fn attr(mut self, name: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
         self.attributes.push((name, value.into()));
+        self
+    }
+
+    /// Adds an attribute if there is a value for it.
+    pub(crate) fn optional_attr(mut self, name: &'static str, value: Option<&str>) -> Self {
+        self.attributes.extend(value.map(|value| (name, value.to_owned().into())));
         self
     }
 

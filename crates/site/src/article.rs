@@ -56,17 +56,20 @@ impl Article {
         let mut opening = blocks.clone().map(plain_text);
         let (title, lede) =
             (opening.next().unwrap_or_default(), opening.next().unwrap_or_default());
+        let mut instruction = Vec::new();
         while let Some(block) = blocks.next() {
             let [Event::Start(Tag::Paragraph), Event::Start(Tag::Image { dest_url, .. }), ..] =
                 block
             else {
                 prose.extend_from_slice(block);
+                instruction = named_controls(block);
                 continue;
             };
             sections.push(Section::Text(markdown::to_html(prose.drain(..))));
             sections.push(Section::Figure(Placed {
                 file: dest_url.trim_start_matches("../").to_owned(),
                 description: plain_text(block),
+                instruction: std::mem::take(&mut instruction),
                 calls: blocks
                     .next_if(|next| is_code_block(next))
                     .map(plain_text)
@@ -124,6 +127,17 @@ fn blocks<'a, 'b>(events: &'a [Event<'b>]) -> Vec<&'a [Event<'b>]> {
         depth == 0
     };
     events.split_inclusive(ends_block).collect()
+}
+
+/// Returns the labels of the controls that a block names, if it is the quote with a figure's instruction.
+fn named_controls(block: &[Event<'_>]) -> Vec<String> {
+    if !matches!(block.first(), Some(Event::Start(Tag::BlockQuote(_)))) {
+        return Vec::new();
+    }
+    let parts = block.split(|it| *it == Event::Start(Tag::Emphasis)).skip(1);
+    let labels =
+        parts.filter_map(|part| part.split(|it| *it == Event::End(TagEnd::Emphasis)).next());
+    labels.map(plain_text).collect()
 }
 
 fn is_code_block(block: &[Event<'_>]) -> bool {

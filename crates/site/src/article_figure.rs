@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, anyhow, ensure};
 use maud::{Markup, html};
 use windtunnel_console::Session;
 use windtunnel_engine::kernel::Span;
@@ -35,6 +35,8 @@ pub(crate) struct Placed {
     pub(crate) file: String,
     /// A sentence for readers without scripts.
     pub(crate) description: String,
+    /// The labels of the controls that the text above it asks the reader to use, in order.
+    pub(crate) instruction: Vec<String>,
     /// The calls to show as code, one on each line.
     pub(crate) calls: String,
 }
@@ -55,7 +57,7 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
     // A screen reader lists the folds of all figures together.
     let of_figure = html! { span .unseen { ": " (figure.title) } };
     Ok(html! {
-        figure id=(name) {
+        figure id=(name) data-presses=(presses(placed, figure)?) {
             wind-tunnel figure=(name) start=[embed.starts_by_itself.then_some("auto")]
                 initial-height=(height) title=(figure.title) { (placed.description) }
             div .article__folds {
@@ -79,6 +81,17 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
             }
         }
     })
+}
+
+/// Returns the number of uses of the figure's controls after which the reader has followed its instruction.
+/// Fails if the instruction names a control that the figure does not have.
+fn presses(placed: &Placed, figure: &Lesson) -> Result<usize> {
+    let controls = figure.controls().context("the figure has no controls")?;
+    for label in &placed.instruction {
+        let is_known = controls.all.iter().any(|control| control.has_label(label));
+        ensure!(is_known, "the instruction names {label:?}, but no control has that label");
+    }
+    Ok(placed.instruction.len().max(1))
 }
 
 /// Returns the height for which the article leaves room until the figure has measured itself, in pixels.

@@ -1,11 +1,11 @@
-//! A figure before the engine has loaded, with the elements and classes of the live one in `src/pages/figure`.
+//! A figure before the engine has loaded. It arranges the same parts as the live one in `src/pages/figure`.
 
 use maud::{Markup, html};
 use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
-use windtunnel_shapes::Icon;
+use windtunnel_shapes::html::{caption, open_link, play_button, reset_button, skip_button};
 
-use crate::picture::{drawing, icon, patterns, still};
-use crate::{chart, controls};
+use crate::controls;
+use crate::picture::{chart, drawing, needing_styles, patterns, still};
 
 /// Draws a player's first moment as a figure, which links to the page with this address.
 pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) -> Markup {
@@ -17,20 +17,15 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
                 (patterns())
                 @for picture in pictures { (picture) }
             }
-            @if let Some(view) = &model.chart { (chart::draw(view)) }
-            div .figure__caption { p { (model.caption.text()) } }
+            @if let Some(view) = &model.chart { (chart(view)) }
+            div .figure__caption { (drawing(&caption(&model.caption))) }
             div .figure__bar {
                 @if let Some(view) = &model.controls { (controls::in_figure(view)) }
                 div .figure__tools {
-                    div .figure__skip {
-                        span .btn.ghost.absent.needs-styles hidden { "Skip ahead" (icon(Icon::Skip)) }
-                    }
-                    button type="button" #figure-play .btn.ghost.absent[!model.playback.can_pause]
-                        .waiting[model.playback.is_waiting_figure()]
-                        aria-label="Play" { (icon(Icon::Play)) span { "Play" } }
-                    button type="button" #figure-reset .btn.ghost { "Reset" }
-                    a #figure-open .btn.ghost href=(address) target="_blank"
-                        title="Open in Windtunnel, in a new tab" { "Open" (icon(Icon::Share)) }
+                    div .figure__skip { (needing_styles(skip_button(false))) }
+                    (drawing(&play_button(&model.playback)))
+                    (drawing(&reset_button()))
+                    (drawing(&open_link(address)))
                 }
             }
         }

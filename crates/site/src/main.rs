@@ -4,7 +4,6 @@
 mod article;
 mod article_figure;
 mod catalog;
-mod chart;
 mod controls;
 mod document;
 mod figure;
@@ -16,7 +15,6 @@ mod playground_frame;
 #[cfg(feature = "previews")]
 mod preview;
 mod start;
-mod status_table;
 mod still;
 #[cfg(test)]
 mod tests;

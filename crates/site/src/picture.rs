@@ -4,9 +4,10 @@
 //! the style sheets show one that fits the available width. A layout that is too high is cut off, as on the
 //! live stage.
 
-use maud::{Markup, PreEscaped, html};
-use windtunnel_model::{LayoutHints, ViewModel};
+use maud::{Markup, PreEscaped};
+use windtunnel_model::{ChartView, LayoutHints, ViewModel};
 use windtunnel_player::{Player, PlayerCommand};
+use windtunnel_shapes::html::{self, Html};
 use windtunnel_shapes::{Icon, Shape, background, svg};
 
 /// A stage for which a picture is laid out.
@@ -85,17 +86,27 @@ fn is_patterns(shape: &Shape) -> bool {
 
 /// Returns a shape as a part of a page. It escapes its texts itself.
 pub(crate) fn drawing(shape: &Shape) -> Markup {
-    PreEscaped(shape.to_string())
+    PreEscaped(Html(shape).to_string())
+}
+
+/// Returns a shape that is hidden where a browser blocks the style sheets: see `style/base.css`.
+pub(crate) fn needing_styles(mut shape: Shape) -> Markup {
+    if let Some((_, class)) = shape.attributes.iter_mut().find(|(name, _)| *name == "class") {
+        class.to_mut().push_str(" needs-styles");
+    }
+    drawing(&shape.attr("hidden", ""))
+}
+
+/// Returns a chart, which would be a black box without the style sheets.
+pub(crate) fn chart(view: &ChartView) -> Markup {
+    needing_styles(html::chart(view, None))
 }
 
 /// Returns the logo and the name, as a link to the start page.
 pub(crate) fn brand() -> Markup {
-    let logo = Shape::logo().attr("width", "24").attr("height", "24").attr("aria-hidden", "true");
-    html! {
-        a .brand href="./" aria-label="Windtunnel" { (drawing(&logo)) span translate="no" { "Windtunnel" } }
-    }
+    drawing(&html::brand())
 }
 
 pub(crate) fn icon(icon: Icon) -> Markup {
-    html! { svg .icon viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" { path d=(icon.path()) {} } }
+    drawing(&windtunnel_shapes::icon(icon))
 }

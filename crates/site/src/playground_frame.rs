@@ -1,5 +1,6 @@
 //! A playground before the engine has loaded. It has the elements and classes of the live page in `src/pages`,
 //! so the same style sheets lay it out, and nothing moves when the engine takes over.
+//! `tests/e2e/stills.test.mjs` compares the two.
 
 use maud::{Markup, html};
 use windtunnel_lesson::course::Topic;
@@ -7,9 +8,10 @@ use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_shapes::Icon;
+use windtunnel_shapes::html::status_table;
 
-use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, icon};
-use crate::{chart, controls, status_table};
+use crate::controls;
+use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, chart, drawing, icon};
 
 /// Returns the frame of a playground, with its `text` and its player's first moment.
 pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> Markup {
@@ -29,8 +31,8 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                     div .playground__main {
                         div .playground__text { h2 .playground__title { (playground.title) } (text) }
                         (controls.unwrap_or_default())
-                        @if let Some(view) = &model.chart { (chart::draw(view)) }
-                        @if let Some(view) = &model.status_table { (status_table::draw(view)) }
+                        @if let Some(view) = &model.chart { (chart(view)) }
+                        @if let Some(view) = &model.status_table { (drawing(&status_table(view, None))) }
                     }
                     div .playground__foot {}
                     @if let Some(challenge) = Topic::of(&playground.file).and_then(Topic::challenge) {

@@ -1,12 +1,12 @@
-//! A playground as a figure: its picture, one caption and a few controls. `crates/site/src/figure.rs` writes
-//! the same elements, so that nothing moves when the engine takes over.
+//! A playground as a figure: its picture, one caption and a few controls. `crates/site/src/figure.rs`
+//! arranges the same parts, so that nothing moves when the engine takes over.
 
 mod picture;
 
 use leptos::prelude::*;
 use windtunnel_lesson::third_party::link;
-use windtunnel_model::{Caption, CaptionSpan};
 use windtunnel_player::PlayerCommand;
+use windtunnel_shapes::html;
 
 use super::lesson::ThirdPartyNotes;
 use crate::actions::blocked::BlockedDialog;
@@ -20,7 +20,7 @@ use crate::state::handle::PlayerHandle;
 use crate::state::host;
 use crate::state::loader::Loader;
 use crate::state::opener::progress_view;
-use crate::widgets::icon::{Icon, IconView};
+use crate::widgets::svg::{Markup, fixed_markup};
 use crate::widgets::translation::{phrase, replaced};
 use picture::Picture;
 
@@ -86,7 +86,7 @@ pub(super) fn Figure(
             <div class="figure__caption">
                 {replaced(move || match notice.get() {
                     Some(text) => view! { <p role="alert">{text}</p> }.into_any(),
-                    None => sentence(&caption.read()),
+                    None => fixed_markup(html::caption(&caption.read())),
                 })}
                 {progress_view(busy.into(), "busy", move || player.dispatch(PlayerCommand::Cancel))}
             </div>
@@ -98,22 +98,13 @@ pub(super) fn Figure(
                         <p role="status">{move || skipped.get().map(phrase)}</p>
                     </div>
                     {play_button(player)}
-                    <button type="button" id="figure-reset" class="btn ghost" on:click=move |_| reset()>
-                        "Reset"
-                    </button>
-                    <a
-                        id="figure-open"
-                        class="btn ghost"
-                        href=href
-                        target="_blank"
-                        title="Open in Windtunnel, in a new tab"
+                    <Markup shape=html::reset_button on:click=move |_| reset()/>
+                    <Markup
+                        shape=move || html::open_link(&href.read())
                         on:pointerenter=move |_| href.set(address())
                         on:focus=move |_| href.set(address())
                         on:click=move |_| href.set(address())
-                    >
-                        "Open"
-                        {Icon::Share.view()}
-                    </a>
+                    />
                 </div>
             </div>
             <LiveRegion/>
@@ -122,40 +113,14 @@ pub(super) fn Figure(
     .into_any()
 }
 
-/// Draws a caption with its names in bold.
-fn sentence(caption: &Caption) -> AnyView {
-    let draw = |span: CaptionSpan| match span {
-        CaptionSpan::Text(text) => text.into_any(),
-        CaptionSpan::Code(text) => view! { <code translate="no">{text}</code> }.into_any(),
-        CaptionSpan::Entity { text, .. } => view! { <b translate="no">{text}</b> }.into_any(),
-    };
-    view! { <p>{caption.spans.iter().cloned().map(draw).collect_view()}</p> }.into_any()
-}
-
-/// Draws *Pause* or *Play*, while something runs by itself. Before the first press, *Play* stands out.
+/// Draws *Pause* or *Play*, and moves the focus on when the button disappears.
 fn play_button(player: PlayerHandle) -> impl IntoView {
     let can_pause = Memo::new(move |_| player.model.read().playback.can_pause);
-    let is_playing = Memo::new(move |_| player.model.read().playback.playing);
-    let is_waiting = Memo::new(move |_| player.model.read().playback.is_waiting_figure());
     Effect::new(move || {
         if !can_pause.get() && focus::is_focused("#figure-play") {
             focus::move_to_stage();
         }
     });
-    let label = move || if is_playing.get() { "Pause" } else { "Play" };
-    view! {
-        <button
-            type="button"
-            id="figure-play"
-            class="btn ghost"
-            class:absent=move || !can_pause.get()
-            class:waiting=is_waiting
-            aria-label=label
-            title=label
-            on:click=move |_| player.dispatch(PlayerCommand::Toggle)
-        >
-            {move || if is_playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
-            <span>"Play"</span>
-        </button>
-    }
+    let shape = move || html::play_button(&player.model.read().playback);
+    view! { <Markup shape on:click=move |_| player.dispatch(PlayerCommand::Toggle)/> }
 }

@@ -19,12 +19,14 @@ use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Verdict};
 use windtunnel_player::embed::USUAL_FIGURE_HEIGHT;
 use windtunnel_player::lesson_editor;
+use windtunnel_shapes::html;
 
-use super::header::{Brand, ThemeButton};
+use super::header::ThemeButton;
 use crate::browser::read_file::allow_drop;
 use crate::browser::theme::Theme;
 use crate::state::review::{Interrupted, Reviewer};
 use crate::widgets::embed_preview::AS_FIGURE;
+use crate::widgets::svg::fixed_markup;
 use crate::widgets::tabs::{Tabs, tab_id};
 use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::phrase;
@@ -106,7 +108,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     view! {
         <div class="write" on:dragover=allow_drop on:drop=move |event| store.take_dropped(&event)>
             <header class="header">
-                <Brand/>
+                {fixed_markup(html::brand())}
                 <h1>{move || phrase(heading.get())}</h1>
                 <span class="spacer"></span>
                 <ThemeButton theme/>

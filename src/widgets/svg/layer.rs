@@ -2,11 +2,13 @@
 
 use leptos::prelude::document;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, Node};
+use web_sys::{Element, HtmlElement, HtmlInputElement, Node};
 use windtunnel_shapes::{SLIDE_ATTRIBUTE, Shape};
 
+const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
+
 /// An element of the page, and the shape it shows.
-struct Drawn {
+pub(super) struct Drawn {
     element: Element,
     /// The shape without its children: they are in `children`.
     shape: Shape,
@@ -75,24 +77,30 @@ fn arrange(parent: &Element, before: Vec<Drawn>, shapes: &[Shape]) -> Vec<Drawn>
     shapes.iter().zip(found).filter_map(put).collect()
 }
 
-/// Creates an element for a shape, in its parent's namespace and without attributes. Creation fails only for
-/// invalid names, which the page does not use.
+/// Creates an element for a shape, without attributes. Creation fails only for invalid names, which the page
+/// does not use.
 fn create(parent: &Element, shape: &Shape) -> Option<Drawn> {
-    let namespace = parent.namespace_uri();
+    let namespace =
+        if shape.tag == "svg" { Some(SVG_NAMESPACE.to_owned()) } else { parent.namespace_uri() };
     let element = document().create_element_ns(namespace.as_deref(), shape.tag).ok()?;
-    let mut bare = Shape::new(shape.tag);
-    bare.key.clone_from(&shape.key);
-    Some(Drawn { element, shape: bare, children: Vec::new() })
+    Some(Drawn::empty(element, shape))
 }
 
 impl Drawn {
+    /// Takes an empty element, which is to show this shape.
+    pub(super) fn empty(element: Element, shape: &Shape) -> Self {
+        let mut bare = Shape::new(shape.tag);
+        bare.key.clone_from(&shape.key);
+        Self { element, shape: bare, children: Vec::new() }
+    }
+
     /// Returns whether it stands for the same thing as a shape.
     fn shows(&self, shape: &Shape) -> bool {
         self.shape.tag == shape.tag && self.shape.key == shape.key
     }
 
     /// Updates the element to show a shape, by changing only the differences.
-    fn update(&mut self, mut shape: Shape) {
+    pub(super) fn update(&mut self, mut shape: Shape) {
         if self.shape.attributes != shape.attributes {
             self.update_attributes(&shape);
         }
@@ -121,6 +129,11 @@ impl Drawn {
             if !shape.attributes.iter().any(|(other, _)| other == name) {
                 let _ = self.element.remove_attribute(name);
             }
+        }
+        // Once a checkbox has been clicked, it ignores the attribute.
+        if shape.tag == "input" {
+            let is_checked = self.element.has_attribute("checked");
+            self.element.unchecked_ref::<HtmlInputElement>().set_checked(is_checked);
         }
     }
 }

@@ -4,12 +4,14 @@
 //! views made from lists set every attribute again each time, which loses the focus.
 
 mod layer;
+mod markup;
 
 use leptos::prelude::*;
 use leptos::svg::G;
 use windtunnel_shapes::Shape;
 
 use layer::Layer;
+pub(crate) use markup::{Markup, fixed_markup, optional_markup};
 
 /// A group that always shows these shapes.
 #[component]

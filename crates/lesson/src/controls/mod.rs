@@ -189,6 +189,15 @@ impl Control {
         matches!(self.kind, ControlKind::Slider(_) | ControlKind::Field) && !self.actions.is_empty()
     }
 
+    /// Returns whether these words stand on it, for a switch in either state.
+    pub fn has_label(&self, label: &str) -> bool {
+        let label_when_on = match &self.kind {
+            ControlKind::Switch(switch) => switch.label_when_on.as_deref(),
+            _ => None,
+        };
+        self.label == label || label_when_on == Some(label)
+    }
+
     /// Returns the choices among its requirements.
     pub fn required_choices(&self) -> impl Iterator<Item = &Choice> {
         self.shown_when.iter().filter_map(|requirement| match requirement {

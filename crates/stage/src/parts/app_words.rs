@@ -39,7 +39,7 @@ pub(super) fn icon(
             Job::Service => Icon::Beat,
             Job::Elector if leads => Icon::Crown,
             Job::Elector => Icon::Ballot,
-            Job::Counter => Icon::PlusOne,
+            Job::Counter => Icon::Tally,
         },
         _ => match role(names, process) {
             // Without a behaviour or a button, it only runs commands that are typed for it.

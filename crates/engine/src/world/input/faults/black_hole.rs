@@ -1,6 +1,6 @@
 //! A link is blocked in both directions: nothing passes, and neither end notices.
 
-use super::{BLOCK, Example, FaultKind, MenuTarget, PARTITION, Target, link, partition};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, PARTITION, Target, link, partition};
 
 /// A link is blocked in both directions. In share links it is a partition.
 pub static BLACK_HOLE: FaultKind = FaultKind {
@@ -8,7 +8,7 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
         "Connections stay open, unlike with 'cut'. The data arrives when the link is healed.",
         link::ENDS_HELP,
     ],
-    icon: BLOCK.icon,
+    icon: FaultIcon::Ban,
     sentence: "the link {} – {} is blocked both ways",
     menu_entries: &[MenuTarget::Link.entry("Block traffic both ways")],
     limit: |world, fault| world.across(&fault.sides()).map(|_| ()),

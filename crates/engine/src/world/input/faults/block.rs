@@ -2,12 +2,12 @@
 
 use crate::world::input::apply::for_each_link;
 
-use super::{Example, FaultKind, MenuTarget, Target, link};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, link};
 
 /// A link is blocked in one direction.
 pub static BLOCK: FaultKind = FaultKind {
     notes: &[link::ENDS_HELP],
-    icon: "M8 2.5a5.5 5.5 0 1 0 0 11 5.5 5.5 0 0 0 0-11M4 12l8-8",
+    icon: FaultIcon::Ban,
     sentence: "the link from {} to {} is blocked",
     menu_entries: &[MenuTarget::Direction.entry("Block traffic to {}")],
     active: |kind, world| {

@@ -5,7 +5,8 @@ use crate::server::Condition;
 use crate::world::{InputError, World, limits};
 
 use super::{
-    Example, Fault, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind, machine,
+    Example, Fault, FaultIcon, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind,
+    machine,
 };
 
 /// One second, in nanoseconds.
@@ -31,7 +32,7 @@ pub static CLOCK: FaultKind = FaultKind {
         "Streams use the clock for message timestamps and for max_age. Elections are not",
         "affected: they use another clock.",
     ],
-    icon: "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M8 5v3.2l2.2 1.6",
+    icon: FaultIcon::Clock,
     sentence: "{}'s clock is {value}",
     healed: "{}'s clock is correct again",
     badge: "clock {value}",

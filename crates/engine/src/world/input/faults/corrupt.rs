@@ -11,7 +11,9 @@ use crate::server::{Condition, Damage, HostedStream, Record, Server};
 use crate::world::input::apply::last_event;
 use crate::world::{InputError, NodeInput, World};
 
-use super::{Example, Fault, FaultKind, MachineCondition, MenuTarget, Target, ValueKind};
+use super::{
+    Example, Fault, FaultIcon, FaultKind, MachineCondition, MenuTarget, Target, ValueKind,
+};
 
 /// A stored message is damaged.
 pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
@@ -20,7 +22,7 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
         "server drops it and all later messages, and receives them again from other replicas, if there",
         "are any. 'fault heal all' repairs the disk.",
     ],
-    icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M8.5 6.7L7 9.5h2.5L8 13.5",
+    icon: FaultIcon::DamagedDisk,
     sentence: "a stored message {of} is damaged on {}",
     badge: "damaged message",
     menu_entries: &[MenuTarget::Server.entry("Damage a stored message")],
@@ -45,7 +47,7 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
         "This damages the middle entry. After a crash, the server drops it and all later entries, and",
         "receives them again from the leader.",
     ],
-    icon: CORRUPT_MESSAGE.icon,
+    icon: FaultIcon::DamagedDisk,
     sentence: "the log {of} is damaged on {}",
     badge: "damaged log",
     menu_entries: &[MenuTarget::Member.entry("Damage its Raft logs")],

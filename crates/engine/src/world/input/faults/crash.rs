@@ -5,7 +5,9 @@ use crate::world::input::apply::{for_each_process, is_gone, last_event};
 use crate::world::{Input, InputError, World};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind};
+use super::{
+    Example, Fault, FaultIcon, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind,
+};
 
 /// A process dies without warning.
 pub static CRASH: FaultKind = FaultKind {
@@ -15,7 +17,7 @@ pub static CRASH: FaultKind = FaultKind {
         help: "Wipe its disk as well",
         adds: " and its disk is wiped",
     }),
-    icon: "M8 2v6M4.5 4.5a5 5 0 1 0 7 0",
+    icon: FaultIcon::Power,
     sentence: "{} is killed",
     state: "{} is down",
     badge: "down",

@@ -5,7 +5,7 @@ use crate::kernel::OneShotFault;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{CRASH, Example, FaultKind, MenuTarget, Target, one_shot};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, one_shot};
 
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
@@ -15,7 +15,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         LEADER_HELP_LINE_1,
         LEADER_HELP_LINE_2,
     ],
-    icon: CRASH.icon,
+    icon: FaultIcon::Power,
     sentence: "{} will be killed between appending the next message and replying",
     badge: "dies after append",
     menu_entries: &[MenuTarget::Leader.entry("Kill after it appends, before it replies")],

@@ -2,12 +2,12 @@
 
 use crate::world::input::apply::for_each_link;
 
-use super::{Example, FaultKind, Target, link};
+use super::{Example, FaultIcon, FaultKind, Target, link};
 
 /// A link is cut.
 pub static CUT: FaultKind = FaultKind {
     notes: &[link::ENDS_HELP],
-    icon: "M4 3l8 8M12 3l-8 8M4.5 14a1.5 1.5 0 1 0 0-3 1.5 1.5 0 0 0 0 3M11.5 14a1.5 1.5 0 1 0 0-3 1.5 1.5 0 0 0 0 3",
+    icon: FaultIcon::Scissors,
     sentence: "the link {} – {} is cut",
     active: |kind, world| link::active(kind, world, |link, ends| link.cut.then_some(ends)),
     heal: link::heal,

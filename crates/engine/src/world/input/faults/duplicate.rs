@@ -2,12 +2,12 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultKind, LOSE_ACK, MenuTarget, Target, one_shot};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
     notes: &["TCP never duplicates data, but apps do when they retry."],
-    icon: LOSE_ACK.icon,
+    icon: FaultIcon::LostMail,
     sentence: "{} will send its next message twice",
     badge: "sends twice",
     menu_entries: &[MenuTarget::App.entry("Send its next message twice")],

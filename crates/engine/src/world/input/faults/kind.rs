@@ -21,8 +21,8 @@ pub struct FaultKind {
     pub help: &'static str,
     /// More lines of help.
     pub notes: &'static [&'static str],
-    /// Its icon: an SVG path in a square of 16 by 16.
-    pub icon: &'static str,
+    /// The picture beside its name in menus.
+    pub icon: FaultIcon,
     /// The sentence when it is injected. `{}` stands for a name, `{value}` for the value, `{of}` for the
     /// affected stream or cluster, `{sides}` for the sides of a partition.
     pub(super) sentence: &'static str,
@@ -46,6 +46,37 @@ pub struct FaultKind {
     pub(super) active: fn(&'static Self, &World) -> Vec<Fault>,
     /// Returns the input that heals it.
     pub(super) heal: fn(&Fault) -> Option<Input>,
+}
+
+/// The name of a fault's icon. The crate `shapes` has the drawings.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FaultIcon {
+    /// An arrow to the right.
+    Arrow,
+    /// A circle with a slash.
+    Ban,
+    /// A bolt of lightning.
+    Bolt,
+    /// A clock.
+    Clock,
+    /// A crown.
+    Crown,
+    /// A disk with a crack.
+    DamagedDisk,
+    /// A disk.
+    Disk,
+    /// An arrow out of a door.
+    Exit,
+    /// An envelope with a cross.
+    LostMail,
+    /// Two bars.
+    Pause,
+    /// A power button.
+    Power,
+    /// Scissors.
+    Scissors,
+    /// A square.
+    Stop,
 }
 
 /// One fault in each of its notations.
@@ -163,7 +194,7 @@ impl FaultKind {
             value_kind: ValueKind::None,
             help,
             notes: &[],
-            icon: "",
+            icon: FaultIcon::Bolt,
             sentence: "",
             state: "",
             healed: "",

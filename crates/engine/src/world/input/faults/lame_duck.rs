@@ -4,7 +4,7 @@ use crate::world::input::apply::for_each_process;
 use crate::world::{Input, NodeInput};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuTarget, Target};
+use super::{Example, Fault, FaultIcon, FaultKind, MenuTarget, Target};
 
 /// A server enters lame duck mode.
 pub static LAME_DUCK: FaultKind = FaultKind {
@@ -14,7 +14,7 @@ pub static LAME_DUCK: FaultKind = FaultKind {
         LEADER_HELP_LINE_1,
         LEADER_HELP_LINE_2,
     ],
-    icon: "M7 3H3v10h4M7 8h7M11 5l3 3-3 3",
+    icon: FaultIcon::Exit,
     sentence: "{} enters lame duck mode",
     state: "{} is in lame duck mode",
     badge: "lame duck",

@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultKind, MenuTarget, Target, one_shot};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -10,7 +10,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
         "This applies to a publish ack or a worker's ack. On a real network, the connection",
         "would break as well. Here, only the ack is lost.",
     ],
-    icon: "M2 4h12v8H2zM5.5 5.5l5 5M10.5 5.5l-5 5",
+    icon: FaultIcon::LostMail,
     sentence: "the next ack to or from {} will be dropped",
     badge: "loses an ack",
     menu_entries: &[MenuTarget::App.entry("Drop its next ack")],

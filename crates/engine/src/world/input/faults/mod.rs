@@ -47,7 +47,7 @@ pub use crash::{CRASH, LOSE_DISK};
 pub use crash_after_append::CRASH_AFTER_APPEND;
 pub use cut::CUT;
 pub use duplicate::DUPLICATE;
-pub use kind::{Example, FaultKind, Levels, MenuEntry, MenuTarget, Switch, ValueKind};
+pub use kind::{Example, FaultIcon, FaultKind, Levels, MenuEntry, MenuTarget, Switch, ValueKind};
 pub use lame_duck::LAME_DUCK;
 pub use lose_ack::LOSE_ACK;
 pub(crate) use machine::MachineCondition;

@@ -5,7 +5,7 @@ use crate::kernel::EventId;
 use crate::world::input::apply::last_event;
 use crate::world::{InputError, World};
 
-use super::{BLACK_HOLE, CUT, Example, Fault, FaultKind, Switch, Target, ValueKind, link};
+use super::{BLACK_HOLE, Example, Fault, FaultIcon, FaultKind, Switch, Target, ValueKind, link};
 
 /// The links between two or more sides are cut or blocked.
 pub(crate) static PARTITION: FaultKind = FaultKind {
@@ -16,7 +16,7 @@ pub(crate) static PARTITION: FaultKind = FaultKind {
         adds: "",
     }),
     notes: &["Servers and apps that you do not name keep all their links.", link::ENDS_HELP],
-    icon: CUT.icon,
+    icon: FaultIcon::Scissors,
     sentence: "{sides} are isolated from each other",
     examples: &[
         Example {

@@ -5,11 +5,11 @@ use crate::world::Input;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuTarget, Target};
+use super::{Example, Fault, FaultIcon, FaultKind, MenuTarget, Target};
 
 /// A process freezes.
 pub static PAUSE: FaultKind = FaultKind {
-    icon: "M5.5 3v10M10.5 3v10",
+    icon: FaultIcon::Pause,
     sentence: "{} is paused",
     badge: "paused",
     menu_entries: &[MenuTarget::Cluster.entry("Pause all servers")],

@@ -4,7 +4,7 @@ use crate::kernel::Loss;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultKind, MenuTarget, Target};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target};
 
 /// The power of a server fails.
 pub static POWER_CUT: FaultKind = FaultKind {
@@ -14,7 +14,7 @@ pub static POWER_CUT: FaultKind = FaultKind {
         LEADER_HELP_LINE_1,
         LEADER_HELP_LINE_2,
     ],
-    icon: "M9 1.5L3.5 9H8l-1 5.5L12.5 7H8z",
+    icon: FaultIcon::Bolt,
     sentence: "{} loses power",
     menu_entries: &[
         MenuTarget::Server.entry("Cut the power"),

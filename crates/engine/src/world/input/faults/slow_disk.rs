@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::server::Condition;
 use crate::world::{InputError, limits};
 
-use super::{Example, FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
+use super::{Example, FaultIcon, FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
 
 /// One millisecond, in nanoseconds.
 const MILLISECOND: i64 = 1_000_000;
@@ -21,7 +21,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
         neutral: "0 ms",
     }),
     notes: &["Every write to a stream with file storage takes longer, so the acks arrive later."],
-    icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M2.5 8a5.5 2.2 0 0 0 11 0",
+    icon: FaultIcon::Disk,
     sentence: "each disk write on {} takes {value}",
     healed: "{}'s disk is fast again",
     badge: "disk {value}",

@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultKind, MenuTarget, Target, ValueKind, WIN, election};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, ValueKind, election};
 
 /// The next vote is split.
 pub static SPLIT_VOTE: FaultKind = FaultKind {
@@ -10,7 +10,7 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
     notes: &[
         "All servers ask for votes at once. This does not start an election; crash the leader for that.",
     ],
-    icon: WIN.icon,
+    icon: FaultIcon::Crown,
     sentence: "the next vote {of} will be split",
     menu_entries: &[
         MenuTarget::Stream.entry("Split its next vote"),

@@ -4,12 +4,12 @@ use crate::world::NodeInput;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultKind, MenuTarget, Target};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target};
 
 /// A server is shut down in an orderly way.
 pub static STOP: FaultKind = FaultKind {
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
-    icon: "M4 4h8v8H4z",
+    icon: FaultIcon::Stop,
     sentence: "{} is shut down",
     menu_entries: &[MenuTarget::Server.entry("Shut down gracefully")],
     examples: &[Example {

@@ -3,7 +3,7 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{Example, FaultKind, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, ValueKind, election};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -12,7 +12,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
         "If you name no stream, the meta leader steps down. If the server lags behind, another server",
         "takes over. Nothing happens if the server is already the leader, or if there is no leader.",
     ],
-    icon: "M2 8h11M9 4l4 4-4 4",
+    icon: FaultIcon::Arrow,
     sentence: "{} is asked to take over as the leader {of}",
     menu_entries: &[MenuTarget::MetaFollower.entry("Make it the meta leader")],
     limit: election::check_has_voters,

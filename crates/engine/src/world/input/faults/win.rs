@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultKind, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, ValueKind, election};
 
 /// A server wins the next election.
 pub static WIN: FaultKind = FaultKind {
@@ -11,7 +11,7 @@ pub static WIN: FaultKind = FaultKind {
         "It waits 4 s for a leader, and the others wait 9 s. This can also happen by chance. It does",
         "not start an election; crash the leader for that.",
     ],
-    icon: "M3 13h10M3 10.5L2 4l3.5 3L8 3l2.5 4L14 4l-1 6.5z",
+    icon: FaultIcon::Crown,
     sentence: "{} is favoured in the next election {of}",
     badge: "favoured",
     menu_entries: &[MenuTarget::Member.entry("Favour it in the next election")],

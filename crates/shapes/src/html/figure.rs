@@ -1,0 +1,58 @@
+//! The caption of a figure, and the tools beside its controls.
+
+use windtunnel_model::{Caption, CaptionSpan, Icon, PlaybackView};
+
+use super::{element, span};
+use crate::icons::icon;
+use crate::shape::{Shape, classes};
+
+/// Draws a caption with its names in bold.
+pub fn caption(caption: &Caption) -> Shape {
+    let verbatim = |tag, text: &String| Shape::new(tag).attr("translate", "no").text(text);
+    let spans = caption.spans.iter().map(|it| match it {
+        CaptionSpan::Text(text) => span(text),
+        CaptionSpan::Code(text) => verbatim("code", text),
+        CaptionSpan::Entity { text, .. } => verbatim("b", text),
+    });
+    Shape::new("p").children(spans)
+}
+
+/// Draws *Skip ahead*, which keeps its room while there is nothing to skip.
+pub fn skip_button(can_skip: bool) -> Shape {
+    element("button", classes("btn ghost caption__skip", &[("absent", !can_skip)]))
+        .attr("type", "button")
+        .attr("aria-label", "Skip ahead")
+        .children([span("Skip ahead"), icon(Icon::Skip)])
+}
+
+/// Draws *Pause* or *Play*, while something runs by itself. Before the first press, *Play* stands out.
+pub fn play_button(playback: &PlaybackView) -> Shape {
+    let (action, label, sign) = if playback.playing {
+        ("pause", "Pause", Icon::Pause)
+    } else {
+        ("play", "Play", Icon::Play)
+    };
+    let flags = [("absent", !playback.can_pause), ("waiting", playback.is_waiting_figure())];
+    element("button", classes("btn ghost", &flags))
+        .attr("type", "button")
+        .attr("id", "figure-play")
+        .attr("data-action", action)
+        .attr("aria-label", label)
+        .attr("title", label)
+        .children([icon(sign), span("Play")])
+}
+
+/// Draws *Reset*.
+pub fn reset_button() -> Shape {
+    element("button", "btn ghost").attr("type", "button").attr("id", "figure-reset").text("Reset")
+}
+
+/// Draws the link to the full page at this address.
+pub fn open_link(address: &str) -> Shape {
+    element("a", "btn ghost")
+        .attr("id", "figure-open")
+        .attr("href", address.to_owned())
+        .attr("target", "_blank")
+        .attr("title", "Open in Windtunnel, in a new tab")
+        .children([span("Open"), icon(Icon::Share)])
+}
