@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use windtunnel_model::WireLine;
 use windtunnel_player::PlayerCommand;
 use windtunnel_query::Entity;
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 use crate::state::handle::PlayerHandle;
 

@@ -3,7 +3,8 @@
 use leptos::prelude::*;
 use windtunnel_model::BranchInfo;
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_query::format::{grouped, seconds};
+use windtunnel_query::format::seconds;
+use windtunnel_text::grouped;
 
 use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;

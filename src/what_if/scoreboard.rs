@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_player::what_if::{PairModel, ScoreCell, ScoreRow};
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 use super::RUN_TITLES;
 use crate::actions::names::named_phrase;

@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen::prelude::*;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_panels::editing::LineMarks;
-use windtunnel_query::format::short;
+use windtunnel_text::short;
 
 use crate::browser::programs::{Editor, EditorModule, load};
 

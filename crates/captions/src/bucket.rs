@@ -11,7 +11,8 @@ use windtunnel_engine::world::results::Past;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::bucket;
 use windtunnel_query::bucket::Loss;
-use windtunnel_query::format::{count, size};
+use windtunnel_query::format::size;
+use windtunnel_text::count;
 
 /// Adds the meaning of a publish, to follow the client's name: " puts config/db.host". Returns the unchanged
 /// sentence as `Err` if the subject belongs to neither a bucket nor a store.

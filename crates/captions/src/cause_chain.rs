@@ -7,7 +7,8 @@ use windtunnel_model::Reason;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_query::Entity;
 use windtunnel_query::causes::causes;
-use windtunnel_query::format::{count, seconds};
+use windtunnel_query::format::seconds;
+use windtunnel_text::count;
 
 /// The highest number of causes in a chain.
 const MAX_CAUSES: usize = 40;

@@ -10,7 +10,8 @@ use windtunnel_engine::world::results::{Circumstance, Past};
 use windtunnel_events::message_trace;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::{Class, is_error};
-use windtunnel_query::format::{brief, count, short};
+use windtunnel_query::format::brief;
+use windtunnel_text::{count, short};
 
 use super::app_settings::describe_changes;
 use super::input::describe_call;

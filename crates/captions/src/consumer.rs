@@ -10,7 +10,8 @@ use windtunnel_engine::world::Event;
 use windtunnel_engine::world::results::{Circumstance, Past};
 use windtunnel_model::caption_builder::{CaptionBuilder, inbox_owner};
 use windtunnel_model::traffic_class::Class;
-use windtunnel_query::format::{brief, count};
+use windtunnel_query::format::brief;
+use windtunnel_text::count;
 
 pub(crate) fn note(
     past: Past<'_>,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_console::{capitalized, describe_growth, growth_begins_with_name};
+use windtunnel_console::{describe_growth, growth_begins_with_name};
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::client::{Answer, Call, Draft, Task};
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
@@ -13,7 +13,8 @@ use windtunnel_engine::world::results::{Circumstance, Past};
 use windtunnel_engine::world::{Event, Fault, NodeInput};
 use windtunnel_events::api_name::api_name;
 use windtunnel_model::caption_builder::{CaptionBuilder, inbox_owner};
-use windtunnel_query::format::{count, link_properties};
+use windtunnel_query::format::link_properties;
+use windtunnel_text::{capitalized, count};
 
 use super::bucket;
 

@@ -1,9 +1,9 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
-use windtunnel_console::{capitalized, describe_growth};
+use windtunnel_console::describe_growth;
 use windtunnel_engine::world::Input;
 use windtunnel_model::caption_builder::CaptionBuilder;
-use windtunnel_query::format::list;
+use windtunnel_text::{capitalized, list};
 
 use super::app_settings::describe_changes;
 use super::describe_call;

@@ -4,7 +4,7 @@ use windtunnel_engine::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{KvAppEvent, StepDown};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::Class;
-use windtunnel_query::format::{count, list};
+use windtunnel_text::{count, list};
 
 /// Adds the description of a call, to follow the client's name: " puts db.host = localhost into bucket
 /// config".

@@ -13,8 +13,8 @@ use windtunnel_events::message_trace::TraceHop;
 use windtunnel_events::pulls_and_acks::{AckMessage, Pull};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::Class;
-use windtunnel_query::format::count;
 use windtunnel_query::names::SentFrame;
+use windtunnel_text::count;
 
 use super::{HopEvents, bucket};
 

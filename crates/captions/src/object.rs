@@ -4,7 +4,8 @@ use windtunnel_engine::client::Upload;
 use windtunnel_engine::client::object::{Content, ObjectError, ObjectResult, Op, OpKind};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::Class;
-use windtunnel_query::format::{count, size};
+use windtunnel_query::format::size;
+use windtunnel_text::count;
 
 /// Adds the description of a call, to follow the client's name: " puts logo.png into store assets".
 pub(crate) fn describe(out: CaptionBuilder, op: &Op) -> CaptionBuilder {

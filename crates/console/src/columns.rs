@@ -2,8 +2,9 @@
 //! aligned to the right, and sections have a title.
 
 use unicode_width::UnicodeWidthStr;
+use windtunnel_text::comma;
 
-use super::format::{api_duration, comma};
+use super::format::api_duration;
 use super::width::align_right;
 
 #[derive(Debug, Clone)]

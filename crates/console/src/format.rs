@@ -1,4 +1,4 @@
-//! Numbers, sizes, durations and times as the `nats` CLI writes them.
+//! Sizes, durations and times as the `nats` CLI writes them.
 //!
 //! All of it is integer arithmetic: what the CLI rounds with floats gives the same result here on every
 //! machine.
@@ -16,25 +16,6 @@ const SECOND: u64 = 1_000_000_000;
 /// Returns the lines of a value as JSON, indented as by the CLI.
 pub(crate) fn pretty_json(value: &impl Serialize) -> Vec<String> {
     to_json_pretty(value).lines().map(str::to_owned).collect()
-}
-
-/// Formats a whole number with commas between the thousands: `1,234,567`.
-pub fn comma(value: i128) -> String {
-    let digits = value.unsigned_abs().to_string();
-    let mut text = String::from(if value < 0 { "-" } else { "" });
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
-
-/// Returns a text with a capital first letter.
-pub fn capitalized(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// Formats a size in units of 1024: `512 B`, `1.5 KiB`, `12 MiB`. Below ten units it has one decimal.
@@ -217,12 +198,8 @@ mod tests {
     }
 
     #[test]
-    fn numbers_and_times_are_formatted_as_in_the_cli() {
-        assert_eq!(comma(0), "0");
-        assert_eq!(comma(1_234_567), "1,234,567");
-        assert_eq!(comma(-1_000), "-1,000");
+    fn times_are_formatted_as_in_the_cli() {
         assert_eq!(date_time(utc(Time(1))), "2026-01-05 09:00:00");
-        assert_eq!(capitalized("école"), "École");
         assert_eq!(clock(Time(3_661 * SECOND)), "10:01:01");
         assert_eq!(go_time("2026-01-05T09:00:00.25Z"), "2026-01-05 09:00:00.25 +0000 UTC");
     }
@@ -230,7 +207,7 @@ mod tests {
     proptest! {
         #[test]
         fn anything_can_be_formatted(n in any::<u64>(), text in ".{0,40}") {
-            let _ = (ibytes(n), duration(Span(n)), clock(Time(n >> 2)), comma(i128::from(n)));
+            let _ = (ibytes(n), duration(Span(n)), clock(Time(n >> 2)));
             let _ = (go_time(&text), parse_bytes(&text), quoted(&text));
         }
     }

@@ -61,7 +61,7 @@ pub use echo::LineBuilder;
 pub use entry::{CommandState, ConsoleEntry, Output};
 pub use facts::{Facts, StreamFacts};
 pub use form::Form;
-pub use format::{capitalized, comma, ibytes, parse_bytes};
+pub use format::{ibytes, parse_bytes};
 pub use growth::consequences;
 pub use growth_words::{describe_consequence, describe_growth, growth_begins_with_name};
 pub use handlers::{ContextAction, Invocation, TRACE_INBOX_PREFIX, Verb, describe_failed_call};

@@ -9,8 +9,9 @@ use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::nats::hash8;
 use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::{JetStreamId, World};
+use windtunnel_text::comma;
 
-use super::format::{comma, duration, ibytes};
+use super::format::{duration, ibytes};
 use super::handlers::Invocation;
 use super::line::Line;
 use super::servers::{NO_RESULTS, Responder};

@@ -4,7 +4,7 @@
 //! servers that could not answer are left out of the tables and listed below them.
 
 use super::columns::Columns;
-use super::format::{comma, duration, ibytes};
+use super::format::{duration, ibytes};
 use super::handlers::Invocation;
 use super::line::Line;
 use super::suggest::nearest;
@@ -13,6 +13,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::nats::api::SERVER_VERSION;
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::World;
+use windtunnel_text::comma;
 
 pub(super) const NO_RESULTS: &str = "no results received, ensure the account used has system privileges and appropriate permissions";
 

@@ -4,9 +4,9 @@ use std::fmt;
 
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::{AppSetting, SettingKind};
+use windtunnel_text::capitalized;
 
 use super::commands::{Arg, Command, Flag, Kind, NATS};
-use super::format::capitalized;
 use super::handlers::Verb;
 
 /// The most characters in one line of the help of an app's setting.

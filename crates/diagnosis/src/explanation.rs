@@ -1,7 +1,5 @@
 //! The parts of every diagnosis: a cause with its event, its text and its remedies.
 
-use std::borrow::Borrow;
-
 use serde::Serialize;
 use windtunnel_engine::kernel::{EventId, Span};
 
@@ -91,36 +89,6 @@ impl Explanation {
 /// Returns subjects or settings as part of a sentence: "`a`, `b`".
 pub(super) fn code_list(words: &[String]) -> String {
     words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ")
-}
-
-/// Returns names as part of a sentence: "a, b and c".
-pub fn list(names: &[impl Borrow<str>]) -> String {
-    match names {
-        [] => String::new(),
-        [only] => only.borrow().to_owned(),
-        [others @ .., last] => format!("{} and {}", others.join(", "), last.borrow()),
-    }
-}
-
-/// Returns a count and its noun: `1 message`, `3 messages`, `2 retries`.
-pub fn count(number: u64, noun: &str) -> String {
-    let (stem, suffix) = if number == 1 {
-        (noun, "")
-    } else if let Some(stem) = noun.strip_suffix("ry") {
-        (stem, "ries")
-    } else {
-        (noun, "s")
-    };
-    format!("{} {stem}{suffix}", windtunnel_console::comma(number.into()))
-}
-
-/// Returns "once", "twice" or "3 times".
-pub(super) fn times(number: u64) -> String {
-    match number {
-        1 => "once".to_owned(),
-        2 => "twice".to_owned(),
-        _ => format!("{number} times"),
-    }
 }
 
 /// Returns a remaining time in one rounded unit: "250 ms", "30 s", "59 min", "23 h".

@@ -30,7 +30,7 @@ pub use assets::{diagnose_consumer, diagnose_message, diagnose_source, diagnose_
 pub use call::{Caller, Ending};
 pub use cause::Cause;
 pub use diagnosis::{About, Diagnosis};
-pub use explanation::{Clue, Remedy, Tense, count, list};
+pub use explanation::{Clue, Remedy, Tense};
 pub use facts::Facts;
 pub use find::absence::is_watched;
 pub use offer::{Offer, offers};

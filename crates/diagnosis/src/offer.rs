@@ -8,11 +8,12 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
 use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::world::{ClusterId, JetStreamId, Role, StreamView, World};
+use windtunnel_text::count;
 
 use super::cause::Cause;
 use super::cause::stream::StreamCause;
 use super::diagnosis::Diagnosis;
-use super::explanation::{Remedy, count};
+use super::explanation::Remedy;
 use super::find::sourcing::{filters, is_own_origin, origins, region_for_mirror};
 use super::find::stream::similar_stream;
 use super::stream_ref::{

@@ -7,6 +7,7 @@ use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::nats::subject::{matches, overlaps};
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::{ClientSpec, ClusterId, JetStreamId, StreamName, StreamView, World};
+use windtunnel_text::capitalized;
 
 use super::explanation::Remedy;
 
@@ -47,7 +48,7 @@ impl StreamRef {
 
     /// Returns its name for the beginning of a sentence.
     pub(super) fn capitalized(&self) -> String {
-        windtunnel_console::capitalized(&self.to_string())
+        capitalized(&self.to_string())
     }
 
     pub(super) fn from_view(world: &World, stream: &StreamView<'_>) -> Self {

@@ -8,7 +8,7 @@ use windtunnel_engine::nats::Message;
 use windtunnel_engine::world::results::Past;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::Entity;
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 /// A pull request.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,9 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_console::{Session, capitalized};
+use windtunnel_console::Session;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Growth, Input, World};
+use windtunnel_text::capitalized;
 
 use crate::condition::{Condition, Context, EVENTS, Query, Test};
 use crate::controls::{

@@ -1,9 +1,9 @@
 //! An author's sentence with placeholders: a caption, or the verdict of a test.
 
-use windtunnel_console::capitalized;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::{Count, TrackedMessage};
+use windtunnel_text::{capitalized, list};
 
 use crate::condition::{Context, Query};
 use crate::prose::StyledText;
@@ -73,11 +73,7 @@ pub(crate) fn names(count: Count, world: &World, context: &Context) -> String {
         let more = names.split_off(MAX_NAMED_MESSAGES - 1).len();
         names.push(format!("{more} more"));
     }
-    match names.split_last() {
-        None => "no message".to_owned(),
-        Some((only, [])) => only.clone(),
-        Some((last, others)) => format!("{} and {last}", others.join(", ")),
-    }
+    if names.is_empty() { "no message".to_owned() } else { list(&names) }
 }
 
 /// Returns the name of a message: its key or object, its payload if that is text, or else its subject.

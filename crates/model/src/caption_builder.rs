@@ -5,8 +5,8 @@ use windtunnel_engine::server::META;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_engine::world::results::{GroupOwner, Past};
 use windtunnel_query::Entity;
-use windtunnel_query::format::short;
 use windtunnel_query::names::{process_entity, process_name};
+use windtunnel_text::short;
 
 use super::{Caption, CaptionSpan};
 use crate::traffic_class::Class;

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_lesson::chart::Chart;
 use windtunnel_lesson::condition::Kind;
-use windtunnel_query::format::{grouped, spoken};
+use windtunnel_query::format::spoken;
+use windtunnel_text::grouped;
 
 /// The use of a control, as a chart marks it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use windtunnel_query::format::grouped;
+use windtunnel_text::grouped;
 
 use super::{Label, Rect};
 use crate::Tone;

@@ -7,8 +7,7 @@ use windtunnel_engine::client::app_config::{Job, KvAppData, Publisher, Source};
 use windtunnel_engine::client::{Activity, App, Behaviour, Call, Client, Task};
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::describe_kv_status;
-
-use crate::format::count;
+use windtunnel_text::count;
 
 /// The least number of characters that are left of a shortened value.
 const MIN_VALUE_CHARS: usize = 4;

@@ -7,12 +7,12 @@ use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, parse_source_h
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
+use windtunnel_text::grouped;
 
 use super::promotion::{Promoted, origin_of};
 use super::retry::Retry;
 use super::stream_content::{self, StoredMessage};
 use crate::Entity;
-use crate::format::grouped;
 use crate::stream_content::Stream;
 
 /// The number of newest messages that are compared with the origin's.

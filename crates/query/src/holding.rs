@@ -14,9 +14,9 @@ use windtunnel_engine::client::{
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::{ObjectStore, SubjectKind};
+use windtunnel_text::escaped;
 
 use super::bucket::chunk_sequences;
-use crate::format::escaped;
 
 /// The number of characters that are read of a value.
 const MAX_VALUE_CHARS: usize = 40;

@@ -10,8 +10,7 @@ use windtunnel_engine::nats::api::response::{MsgGetResponse, decode_base64};
 use windtunnel_engine::nats::{Message, go_json};
 use windtunnel_engine::world::World;
 use windtunnel_samples::{self as samples, Code};
-
-use crate::format::count;
+use windtunnel_text::count;
 
 /// The most characters of a value that an answer quotes.
 const MAX_QUOTED: usize = 40;

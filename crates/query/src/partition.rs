@@ -2,8 +2,8 @@
 
 use windtunnel_engine::world::faults::{BLACK_HOLE, CUT};
 use windtunnel_engine::world::{ClusterId, Fault, World};
+use windtunnel_text::list;
 
-use crate::format::list;
 use crate::names::Names;
 
 /// Cut links that together separate some processes from others.

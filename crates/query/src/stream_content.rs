@@ -9,8 +9,7 @@ use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::StreamState;
 use windtunnel_engine::server::GroupEntry;
 use windtunnel_engine::world::{Replica, World};
-
-use crate::format::count;
+use windtunnel_text::count;
 
 pub use windtunnel_engine::jetstream::store::StoredMessage;
 pub use windtunnel_engine::jetstream::stream::Stream;

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use windtunnel_model::{ChartView, Point};
-use windtunnel_query::format::short;
+use windtunnel_text::short;
 
 use super::Shape;
 use super::plot::{Steps, round_up, rule, stretched_box, text};

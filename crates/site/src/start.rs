@@ -11,8 +11,8 @@ use windtunnel_lesson::course::{self, Topic};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
-use windtunnel_query::format::count;
 use windtunnel_shapes::Icon;
+use windtunnel_text::count;
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};

@@ -7,7 +7,7 @@ use windtunnel_engine::client::user_program::{
 };
 use windtunnel_model::{FragmentNumbers, ProgramState, ProgramView};
 use windtunnel_panels::editing::{example, line_at};
-use windtunnel_query::format::short;
+use windtunnel_text::short;
 
 use crate::actions::diagnosis::diagnosis_with_offers;
 use crate::state::drafts::{Drafts, NEW_DRAFT};

@@ -4,7 +4,6 @@
 mod reachability;
 mod work;
 
-use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Facts;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
@@ -13,10 +12,11 @@ use windtunnel_engine::world::{StreamName, World};
 use windtunnel_query::Entity;
 use windtunnel_query::busy::busy_apps;
 use windtunnel_query::diagnosis;
-use windtunnel_query::format::{list, time_left};
+use windtunnel_query::format::time_left;
 use windtunnel_query::names::Names;
 use windtunnel_query::pending::{Awaited, Due, Pending};
 use windtunnel_query::stream_content::{get, is_tombstone};
+use windtunnel_text::{capitalized, list};
 
 /// The words with which the page asks the user to let the time pass.
 pub const PRESS_PLAY: &str = "Press Play";

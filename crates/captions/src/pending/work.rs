@@ -8,12 +8,13 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::world::forecast::{SourcingName, Unfinished};
 use windtunnel_engine::world::{ClusterId, Outage, Role, SourcingView, StreamName, World};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{count, time_left};
+use windtunnel_query::format::time_left;
 use windtunnel_query::names::{Names, stream_name};
 use windtunnel_query::partition::is_region_down;
 use windtunnel_query::pending::{Awaited, Due, Pending};
 use windtunnel_query::retry::Retry;
 use windtunnel_query::stream_move::Move;
+use windtunnel_text::count;
 
 use super::reachability::{describe_broken_gateway, describe_cut};
 use super::{Words, display_name};

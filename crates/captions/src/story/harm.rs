@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
@@ -14,8 +13,8 @@ use windtunnel_engine::world::results::{
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::Entity;
-use windtunnel_query::format::spelled;
 use windtunnel_query::names::stream_name;
+use windtunnel_text::{capitalized, spelled};
 
 use super::nouns::noun;
 use super::removed::foreign_acker;

@@ -4,7 +4,6 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
-use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::{hold, refusal, removal};
 use windtunnel_engine::client::{self, Task};
@@ -18,9 +17,10 @@ use windtunnel_engine::world::results::RemovalCause;
 use windtunnel_events::api_name::api_name;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::Entity;
-use windtunnel_query::format::{brief, escaped, link_properties, short, spelled};
+use windtunnel_query::format::{brief, link_properties};
 use windtunnel_query::names::stream_name;
 use windtunnel_query::notes::client_note;
+use windtunnel_text::{capitalized, escaped, short, spelled};
 
 use super::nouns::{Noun, noun, numbered};
 use super::{Context, remote_copy};

@@ -1,11 +1,12 @@
 //! A field of a form: an argument, a flag, or a part of a flag's value.
 
+use windtunnel_text::capitalized;
+
 use crate::commands::consumer::ACK_WAIT;
 use crate::commands::{Flag, Kind};
 use crate::complete::known_values;
 use crate::echo::LineBuilder;
 use crate::facts::Facts;
-use crate::format::capitalized;
 use crate::parse::check;
 use crate::usage::UsageError;
 

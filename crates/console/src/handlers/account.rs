@@ -2,11 +2,12 @@
 
 use serde::Deserialize;
 use windtunnel_engine::nats::api::AccountLimits;
+use windtunnel_text::comma;
 
 use super::publish::MAX_PAYLOAD;
 use super::{HandlerResult, Invocation, Run};
 use crate::columns::Columns;
-use crate::format::{comma, ibytes};
+use crate::format::ibytes;
 
 /// The part of the API's answer that is shown.
 #[derive(Debug, Default, Deserialize)]

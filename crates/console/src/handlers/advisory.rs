@@ -3,8 +3,9 @@
 use serde::Deserialize;
 use windtunnel_engine::nats::api::ServerTime;
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_text::capitalized;
 
-use crate::format::{capitalized, clock};
+use crate::format::clock;
 
 /// The fields of all kinds of events; each kind has some of them.
 #[derive(Debug, Default, Deserialize)]

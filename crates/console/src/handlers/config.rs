@@ -7,9 +7,9 @@ use windtunnel_engine::nats::api::{
     StreamConfig, StreamSource, SubjectTransform,
 };
 use windtunnel_engine::nats::go_json;
+use windtunnel_text::comma;
 
 use super::Invocation;
-use crate::format::comma;
 
 /// The CLI's errors if one flag of a pair is missing.
 const INCOMPLETE_REPUBLISH: &str =

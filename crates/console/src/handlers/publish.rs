@@ -7,12 +7,13 @@ use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_samples::shell::LITERAL_BRACES;
+use windtunnel_text::comma;
 
 use super::message::{header_lines, print_body};
 use super::run::describe_failure;
 use super::{HandlerResult, Invocation, OpView, Run, Stop};
 use crate::echo::COUNT_PLACEHOLDER;
-use crate::format::{comma, quoted};
+use crate::format::quoted;
 
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
 pub(crate) const MAX_LISTED_MESSAGES: u32 = 20;
@@ -80,8 +81,7 @@ pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         && sent > 0
         && !matches!(result, Err(Stop::Failed))
     {
-        let noun = if sent == 1 { "message" } else { "messages" };
-        run.print(format!("Published {} {noun}", comma(sent.into())));
+        run.print(format!("Published {}", windtunnel_text::count(sent.into(), "message")));
     }
     result
 }

@@ -2,10 +2,11 @@
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{SourceInfo, StreamInfo};
+use windtunnel_text::comma;
 
 use super::Run;
 use super::show::transform_text;
-use crate::format::{comma, duration};
+use crate::format::duration;
 use crate::table::{Cell, Table};
 
 const HEADERS: [&str; 8] = [

@@ -9,9 +9,10 @@ use windtunnel_engine::nats::api::{
     StreamConfig, StreamInfo, StreamSource, SubjectTransform,
 };
 use windtunnel_engine::nats::time::utc;
+use windtunnel_text::comma;
 
 use crate::columns::Columns;
-use crate::format::{api_duration, comma, date_time, duration, ibytes};
+use crate::format::{api_duration, date_time, duration, ibytes};
 use crate::width::align_right;
 
 /// The prefix of the server's own metadata.

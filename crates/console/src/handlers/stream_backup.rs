@@ -4,12 +4,13 @@ use serde_json::{Map, Value, json};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::backup::s2;
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_text::comma;
 
 use super::show::{self, Detail};
 use super::stream::{info, pick};
 use super::{HandlerResult, Invocation, Run};
 use crate::echo::LineBuilder;
-use crate::format::{comma, ibytes, quoted};
+use crate::format::{ibytes, quoted};
 
 /// `nats stream backup`
 pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {

@@ -3,11 +3,12 @@
 use serde_json::json;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{ServerTime, StreamInfo};
+use windtunnel_text::comma;
 
 use super::stream::{confirm, pick};
 use super::stream_list::{all_streams, table};
 use super::{HandlerResult, Invocation, Run};
-use crate::format::{comma, pretty_json};
+use crate::format::pretty_json;
 use crate::table::Table;
 
 /// `nats stream find`

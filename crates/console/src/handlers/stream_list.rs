@@ -8,11 +8,12 @@ use unicode_width::UnicodeWidthStr;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::response::StreamListResponse;
 use windtunnel_engine::nats::api::{ClusterInfo, StreamInfo, to_json_text};
+use windtunnel_text::comma;
 
 use super::show::{ago, date, storage};
 use super::stream::{pick, stream_names};
 use super::{HandlerResult, Invocation, Run};
-use crate::format::{comma, ibytes, pretty_json};
+use crate::format::{ibytes, pretty_json};
 use crate::table::{Cell, Table};
 
 /// The body of a request for a list.

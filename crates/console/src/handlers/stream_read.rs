@@ -7,6 +7,7 @@ use windtunnel_engine::nats::Headers;
 use windtunnel_engine::nats::api::response::{MsgGetResponse, RawMessage, decode_base64};
 use windtunnel_engine::nats::api::{ApiError, ClientTime, to_json_text};
 use windtunnel_engine::nats::go_json::is_default;
+use windtunnel_text::comma;
 
 use super::message::{header_lines, print_body};
 use super::run::ApiFailure;
@@ -14,7 +15,7 @@ use super::show::{Detail, ago, date, stream};
 use super::stream::{ask_for_message, pick};
 use super::{HandlerResult, Invocation, Run};
 use crate::echo::LineBuilder;
-use crate::format::{comma, go_time, pretty_json};
+use crate::format::{go_time, pretty_json};
 
 /// The number of messages that `view` shows by default, and at most.
 const DEFAULT_PAGE_SIZE: u64 = 10;

@@ -1,10 +1,10 @@
 //! Explains from its history why a message or a key is missing, or is stored twice.
 
-use windtunnel_console::capitalized;
 use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::{Past, Removed};
+use windtunnel_text::capitalized;
 
 use super::removal::removal_clause;
 use crate::explanation::Explanation;

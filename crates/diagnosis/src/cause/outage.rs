@@ -1,12 +1,12 @@
 //! Describes what has kept a request or a message from its receiver: an outage, or the loss of one message.
 
-use windtunnel_console::capitalized;
 use windtunnel_engine::kernel::{DropReason, ProcId, Span};
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::world::results::{Past, Progress};
 use windtunnel_engine::world::{Absent, ClusterId, Group, Outage, StreamName};
+use windtunnel_text::{capitalized, list};
 
-use crate::explanation::{Explanation, Tense, list};
+use crate::explanation::{Explanation, Tense};
 use crate::stream_ref::describe_stream_name;
 
 /// A fault of servers or links, or the way in which a single request was lost.

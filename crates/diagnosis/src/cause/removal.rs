@@ -1,9 +1,9 @@
 //! The wording of each reason for a removal, shared by the stage, captions, statuses and diagnoses.
 
-use windtunnel_console::comma;
 use windtunnel_engine::jetstream::stream::Replacement;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::results::{Past, RemovalCause, Removed};
+use windtunnel_text::comma;
 
 use crate::explanation::{Tense, exact_span};
 

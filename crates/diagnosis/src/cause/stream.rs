@@ -3,8 +3,9 @@
 use windtunnel_console::LineBuilder;
 use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::world::ClusterId;
+use windtunnel_text::count;
 
-use crate::explanation::{Explanation, Tense, count};
+use crate::explanation::{Explanation, Tense};
 use crate::stream_ref::StreamRef;
 
 /// The maximum number of differing fields that an explanation names.

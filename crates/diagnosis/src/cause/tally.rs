@@ -4,8 +4,8 @@
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::MessageStatus;
 use windtunnel_engine::world::results::Acknowledgement;
+use windtunnel_text::{count, grouped};
 
-use crate::explanation::count;
 use crate::stream_ref::StreamRef;
 
 /// The status of a message for one reader, with its description.
@@ -127,18 +127,17 @@ impl Tally {
 
     /// Returns the counts as a sentence or two: "12 messages (7 filtered out, 5 acknowledged)."
     pub fn summary(&self) -> String {
-        let number = |number: u64| windtunnel_console::comma(number.into());
         let older = (self.older > 0).then_some(("too old to check", self.older));
         let counts = older.into_iter().chain(self.counts.iter().copied());
         let counts: Vec<String> =
-            counts.map(|(label, n)| format!("{} {label}", number(n))).collect();
+            counts.map(|(label, n)| format!("{} {label}", grouped(n))).collect();
         let stored = match self.total {
             0 => "0 messages.".to_owned(),
             total => format!("{} ({}).", count(total, "message"), counts.join(", ")),
         };
         match self.missed_and_gone {
             0 => stored,
-            gone => format!("{stored} Missed and no longer stored: {}.", number(gone)),
+            gone => format!("{stored} Missed and no longer stored: {}.", grouped(gone)),
         }
     }
 

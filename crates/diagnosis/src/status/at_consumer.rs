@@ -8,12 +8,13 @@ use windtunnel_engine::world::results::{Deliveries, StreamKey};
 use windtunnel_engine::world::{
     ConsumerView, Holder, MessageRef, MessageStatus, StreamReader, StreamView, World,
 };
+use windtunnel_text::times;
 
 use crate::cause::status::{
     describe_filtered_out, describe_final, describe_max_deliver, describe_start,
 };
 use crate::cause::{hold, refusal};
-use crate::explanation::{Tense, rounded_span, times};
+use crate::explanation::{Tense, rounded_span};
 
 /// The time that a program may take to subscribe to a consumer that it has created.
 const TIME_TO_SUBSCRIBE: Span = Span::secs(2);

@@ -11,9 +11,10 @@ use windtunnel_engine::nats::api::{Discard, Limit, Retention};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::results::DETAILED_MESSAGES;
 use windtunnel_engine::world::{StreamView, World};
+use windtunnel_text::{count, list};
 
 use crate::cause::removal::{self, limit_name};
-use crate::explanation::{Tense, count, list, rounded_span};
+use crate::explanation::{Tense, rounded_span};
 
 /// Returns the sentences about why a stream still has a message, and what will remove it.
 pub fn describe_storage(

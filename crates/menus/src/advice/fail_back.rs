@@ -8,8 +8,8 @@ use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_query::fence::is_fenced;
-use windtunnel_query::format::count;
 use windtunnel_query::promotion::{Missing, Origin, Promoted};
+use windtunnel_text::count;
 
 use super::copies::warnings;
 use super::promote::fence;

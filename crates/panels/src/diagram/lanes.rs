@@ -8,9 +8,9 @@ use windtunnel_engine::world::{ClientSpec, ClusterId, Role, World};
 use windtunnel_events::step_index::StepIndex;
 use windtunnel_model::{FoldHead, Label, Lane, Point, TextStyle, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::count;
 use windtunnel_query::names::Names;
 use windtunnel_stage::layout::labels::fit;
+use windtunnel_text::count;
 
 use super::axis::Axis;
 

@@ -20,10 +20,11 @@ use windtunnel_model::{
     Anchor, Arrow, ArrowState, Diagram, IdleGap, Label, LayoutHints, Mark, Point, Rect, TextStyle,
     Tone,
 };
-use windtunnel_query::format::{count, seconds};
+use windtunnel_query::format::seconds;
 use windtunnel_query::names::{Names, SentFrame};
 use windtunnel_stage::layout::labels::LabelPlacer;
 use windtunnel_stage::parts::motion::tag;
+use windtunnel_text::count;
 
 use axis::Axis;
 use lanes::{Folds, Lanes};

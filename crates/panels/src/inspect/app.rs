@@ -20,8 +20,9 @@ use windtunnel_model::{
 };
 use windtunnel_query::Entity;
 use windtunnel_query::activity;
-use windtunnel_query::format::{age, count, escaped, grouped, short};
+use windtunnel_query::format::age;
 use windtunnel_query::names::Names;
+use windtunnel_text::{count, escaped, grouped, short};
 
 use super::parts::{
     MAX_DATA_CHARS, MAX_TABLE_ROWS, badge, fact, facts, linked_fact, note, process_actions,

@@ -7,9 +7,10 @@ use windtunnel_model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry, Tim
 use windtunnel_query::Entity;
 use windtunnel_query::bucket;
 use windtunnel_query::bucket::Loss;
-use windtunnel_query::format::{age, brief, escaped, grouped, size, time_left};
+use windtunnel_query::format::{age, brief, size, time_left};
 use windtunnel_query::names::Names;
 use windtunnel_query::stream_content::{self, Stream};
+use windtunnel_text::{escaped, grouped};
 
 use super::entries;
 use super::parts::{badge, row, stat, table};

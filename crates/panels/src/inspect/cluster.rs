@@ -5,9 +5,9 @@ use std::sync::Arc;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{Inspection, Row, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::grouped;
 use windtunnel_query::names::Names;
 use windtunnel_query::stream_content;
+use windtunnel_text::grouped;
 
 use super::gateway;
 use super::parts::{fact, facts, is_meta_leader, row, stat, table};

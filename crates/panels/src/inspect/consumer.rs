@@ -10,9 +10,10 @@ use windtunnel_engine::nats::api::{ConsumerInfo, SequenceInfo};
 use windtunnel_engine::world::{ClusterId, ConsumerView, MessageStatus, StreamReader};
 use windtunnel_model::{Badge, Inspection, Row, Section, StripCell, StripState, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{age, count, grouped};
+use windtunnel_query::format::age;
 use windtunnel_query::names::{Names, served_stream_name};
 use windtunnel_query::stream_content::{self, Stream};
+use windtunnel_text::{count, grouped};
 
 use super::parts::{
     api_tab, badge, fact, facts, linked_fact, note, one_line, or_dash, role, row, server_fact,

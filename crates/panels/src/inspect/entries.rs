@@ -5,8 +5,8 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_model::{Row, Section, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::bucket::Watcher;
-use windtunnel_query::format::count;
 use windtunnel_query::names::Names;
+use windtunnel_text::count;
 
 use super::parts::{row, table};
 

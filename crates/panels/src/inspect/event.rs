@@ -9,8 +9,9 @@ use windtunnel_events::wire::{link, sent_text};
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{Fact, Inspection, Section, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{age, escaped, seconds, size};
+use windtunnel_query::format::{age, seconds, size};
 use windtunnel_query::names::{Names, SentFrame};
+use windtunnel_text::escaped;
 
 use super::parts::{badge, fact, facts, headers_table, linked_fact, process_fact, stat};
 

@@ -9,9 +9,10 @@ use windtunnel_engine::nats::api::to_json_text;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::flow::Flow;
-use windtunnel_query::format::{age, count, escaped, grouped};
+use windtunnel_query::format::age;
 use windtunnel_query::names::Names;
 use windtunnel_query::stream_content::StoredMessage;
+use windtunnel_text::{count, escaped, grouped};
 
 use super::parts::{
     MAX_DATA_CHARS, badge, fact, facts, json, linked_fact, note, one_line, or_dash, process_fact,

@@ -3,8 +3,8 @@
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::{Row, Section, Tone};
 use windtunnel_query::flow::Flow;
-use windtunnel_query::format::grouped;
 use windtunnel_query::names::Names;
+use windtunnel_text::grouped;
 
 use super::flow::{removed_at_origin, time_since_heard};
 use super::parts::{or_dash, row, table};

@@ -9,8 +9,9 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE};
 use windtunnel_model::{Action, ActionKind, Badge, Fact, Row, Section, Stat, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{brief, short};
+use windtunnel_query::format::brief;
 use windtunnel_query::names::Names;
+use windtunnel_text::short;
 
 /// The highest number of rows in a table.
 pub(super) const MAX_TABLE_ROWS: usize = 60;

@@ -8,9 +8,10 @@ use windtunnel_engine::world::results::GroupOwner;
 use windtunnel_engine::world::{ClusterId, LinkKind};
 use windtunnel_model::{Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{brief, format_delay, grouped};
+use windtunnel_query::format::{brief, format_delay};
 use windtunnel_query::names::Names;
 use windtunnel_query::stream_content;
+use windtunnel_text::grouped;
 
 use super::gateway;
 use super::parts::{

@@ -10,9 +10,10 @@ use windtunnel_engine::world::{ClusterId, Replica, StreamView};
 use windtunnel_menus::advice::advice;
 use windtunnel_model::{Badge, Inspection, Row, Section, ShownAs, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{age, count, escaped, grouped, size};
+use windtunnel_query::format::{age, size};
 use windtunnel_query::names::Names;
 use windtunnel_query::stream_content::{self, is_tombstone};
+use windtunnel_text::{count, escaped, grouped};
 
 use super::parts::{
     MAX_DATA_CHARS, MAX_TABLE_ROWS, api_tab, badge, fact, facts, note, one_line, or_dash,

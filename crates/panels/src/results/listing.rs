@@ -4,7 +4,8 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::results::{
     CountedMessage, Downtime, Period, Placement, PublishOutcome, TrackedMessage,
 };
-use windtunnel_query::format::{clock, count, escaped, grouped, list};
+use windtunnel_query::format::clock;
+use windtunnel_text::{count, escaped, grouped, list};
 
 use super::{Chart, Figure, Runs, period_length};
 

@@ -9,7 +9,8 @@ mod tests;
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::{Count, Downtime, Period, Results};
-use windtunnel_query::format::{self, grouped, spoken};
+use windtunnel_query::format::spoken;
+use windtunnel_text::grouped;
 
 pub use axis::TimeAxis;
 pub use chart::{Chart, ChartKind};
@@ -189,8 +190,10 @@ impl Runs {
             let number = results.count(count).saturating_sub(counted_elsewhere(count));
             match count {
                 _ if number == 0 => None,
-                Count::Lost => Some(format!("{} lost", format::count(number, "message"))),
-                Count::LostUpdates => Some(format!("{} lost", format::count(number, "update"))),
+                Count::Lost => Some(format!("{} lost", windtunnel_text::count(number, "message"))),
+                Count::LostUpdates => {
+                    Some(format!("{} lost", windtunnel_text::count(number, "update")))
+                }
                 _ => Some(format!("{} {}", grouped(number), count.state())),
             }
         };

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::World;
 use windtunnel_model::lesson::WordsView;
-use windtunnel_query::format::short;
+use windtunnel_text::short;
 use windtunnel_what_if::{CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value};
 
 use super::leads::Leads;

@@ -5,7 +5,7 @@ use std::mem::swap;
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
-use windtunnel_query::format::short;
+use windtunnel_text::short;
 use windtunnel_what_if::{Change, Repeated, Run, Script};
 
 use super::menu::MAX_LABEL_CHARS;

@@ -3,7 +3,7 @@
 
 use windtunnel_captions::describe_input;
 use windtunnel_engine::world::Input;
-use windtunnel_query::format;
+use windtunnel_text::list;
 use windtunnel_what_if::{
     CHANGES, Change, Configured, OtherLeader, Remark, RemarkKind, Repeated, Run,
 };
@@ -126,7 +126,7 @@ fn other_leaders(others: &[OtherLeader]) -> Option<String> {
         format!("{changed} leads {stream} at first (originally {original})")
     };
     let clauses: Vec<String> = others.iter().map(clause).collect();
-    (!clauses.is_empty()).then(|| format!("In the changed run, {}.", format::list(&clauses)))
+    (!clauses.is_empty()).then(|| format!("In the changed run, {}.", list(&clauses)))
 }
 
 /// Returns the sentence that names the servers which a change has chosen by their roles.
@@ -137,7 +137,7 @@ fn hit_servers(remarks: &[Remark]) -> Option<String> {
     });
     let mut servers: Vec<String> = hit.collect();
     servers.sort();
-    (!servers.is_empty()).then(|| format!("The fault hits {}.", format::list(&servers)))
+    (!servers.is_empty()).then(|| format!("The fault hits {}.", list(&servers)))
 }
 
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.

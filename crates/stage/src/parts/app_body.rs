@@ -14,9 +14,10 @@ use windtunnel_model::{
     Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::format::{count, escaped, grouped, size};
+use windtunnel_query::format::size;
 use windtunnel_query::holding::{Holding, Progress, Transfer};
 use windtunnel_query::stream_content::get;
+use windtunnel_text::{count, escaped, grouped};
 
 use super::app_record::add_finished_tasks;
 use super::app_words::brief_states;

@@ -3,7 +3,7 @@
 use windtunnel_engine::client::{Behaviour, Call, Client};
 use windtunnel_engine::world::results::{Count, FinishedTask};
 use windtunnel_model::{Anchor, AppPill, Chip, ChipLook, Label, Point, TextStyle, Tone};
-use windtunnel_query::format::grouped;
+use windtunnel_text::grouped;
 
 use super::app_words::last_call;
 use super::context::StageContext;

@@ -10,8 +10,9 @@ use windtunnel_engine::world::{ClientSpec, Role, World};
 use windtunnel_model::caption_builder::inbox_owner;
 use windtunnel_model::{Icon, ProgramState, TextStyle, Tone};
 use windtunnel_query::activity;
-use windtunnel_query::format::{count, escaped, size};
+use windtunnel_query::format::size;
 use windtunnel_query::names::Names;
+use windtunnel_text::{count, escaped};
 
 /// The maximum number of characters that are shown of a value.
 const MAX_VALUE_CHARS: usize = 24;

@@ -10,8 +10,8 @@ use windtunnel_model::{
 use windtunnel_query::Entity;
 use windtunnel_query::activity;
 use windtunnel_query::faults;
-use windtunnel_query::format::count;
 use windtunnel_query::holding::Holding;
+use windtunnel_text::count;
 
 use super::a11y;
 use super::app_words::{activity_line, icon, is_idle, received, role, tone};

@@ -10,7 +10,7 @@ use windtunnel_model::{
     Anchor, Card, CardRow, Cell, CellKind, Label, Point, Rect, StreamRow, TextStyle, Tone,
     ViewSwitch,
 };
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 use super::bucket_rows::{Contents, Entry};
 use super::cells::{self, CellRow};

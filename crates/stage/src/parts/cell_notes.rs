@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_query::format::short;
 use windtunnel_query::stream_content::StoredMessage;
+use windtunnel_text::short;
 
 use super::{StageContext, divergence};
 

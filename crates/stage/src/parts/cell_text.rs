@@ -2,7 +2,8 @@
 
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_model::{Cell, Label, Point, TextStyle, Tone};
-use windtunnel_query::format::{escaped, size};
+use windtunnel_query::format::size;
+use windtunnel_text::escaped;
 
 use crate::layout::labels::{fit, fit_name};
 

@@ -3,7 +3,7 @@
 
 use windtunnel_engine::nats::subject;
 use windtunnel_model::{Cell, CellKind, Column, Label, Point, Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 use super::cell_columns::{ROOMY_CELL_WIDTH, divide, removed_before};
 use super::cell_ranges::numbers;

@@ -9,7 +9,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_model::{Chip, ChipLook, Point, Stage, StreamRow};
 use windtunnel_query::Entity;
-use windtunnel_query::format::short;
+use windtunnel_text::short;
 
 use super::cell_text::payload;
 use super::token_row;

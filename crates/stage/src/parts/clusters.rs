@@ -9,8 +9,9 @@ use windtunnel_model::{
 };
 use windtunnel_query::Entity;
 use windtunnel_query::flow::FlowState;
-use windtunnel_query::format::{brief, count, list};
+use windtunnel_query::format::brief;
 use windtunnel_query::retry::Retry;
+use windtunnel_text::{count, list};
 
 use super::StageContext;
 use crate::layout::labels::{LabelPlacer, centred, fit, plate};

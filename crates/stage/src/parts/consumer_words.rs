@@ -6,8 +6,8 @@ use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
 use windtunnel_model::Tone;
 use windtunnel_query::bucket::Watcher;
-use windtunnel_query::format::grouped;
 use windtunnel_query::names::served_stream_name;
+use windtunnel_text::grouped;
 
 use super::context::StageContext;
 

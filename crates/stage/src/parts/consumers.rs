@@ -5,7 +5,7 @@ use windtunnel_model::{
     Column, ConsumerLane, ConsumerMark, Label, Point, Rect, StreamRow, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 use super::a11y;
 use super::cell_row::CELL_GAP;

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::StreamRow;
-use windtunnel_query::format::count;
+use windtunnel_text::count;
 
 use super::StageContext;
 

@@ -9,7 +9,7 @@ use windtunnel_model::{
 };
 use windtunnel_query::Entity;
 use windtunnel_query::flow::{Flow, FlowState};
-use windtunnel_query::format::grouped;
+use windtunnel_text::grouped;
 
 use super::context::StageContext;
 use super::hub_routes::{self, End};

@@ -10,7 +10,8 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point, Tone};
-use windtunnel_query::format::{count, link_properties};
+use windtunnel_query::format::link_properties;
+use windtunnel_text::count;
 
 use super::StageContext;
 use super::clusters::on_lower_edge;

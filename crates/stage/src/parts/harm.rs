@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ClusterId, StreamView};
 use windtunnel_model::{ClusterPanel, HarmBadge, Pill, Point, Rect, TextStyle, Tone};
-use windtunnel_query::format::{count, grouped};
+use windtunnel_text::{count, grouped};
 
 use super::context::{StageContext, stream_entity};
 use crate::layout::labels::{LabelPlacer, centred, fit};

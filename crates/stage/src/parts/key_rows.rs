@@ -11,8 +11,8 @@ use windtunnel_model::{
     Tone,
 };
 use windtunnel_query::bucket;
-use windtunnel_query::format::escaped;
 use windtunnel_query::stream_content::Stream;
+use windtunnel_text::escaped;
 
 use super::bucket_rows::Entry;
 use super::cells::CellRow;

@@ -12,8 +12,8 @@ use windtunnel_events::related::Related;
 use windtunnel_model::pace::ease;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{Chip, Packet, Path, Pill, Point, Pulse, Rect, Stage, Tone};
-use windtunnel_query::format::short;
 use windtunnel_query::names::{Names, SentFrame};
+use windtunnel_text::short;
 
 use super::packet_path::{self, PacketPath};
 use super::{chips, elections, plain_traffic};

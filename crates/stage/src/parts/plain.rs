@@ -6,8 +6,8 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{ClusterPanel, Health, Point, TextStyle, Tone};
 use windtunnel_query::faults::faults_besides_state;
-use windtunnel_query::format::list;
 use windtunnel_query::holding::Holding;
+use windtunnel_text::list;
 
 use super::app_words::has_no_result;
 use super::context::StageContext;

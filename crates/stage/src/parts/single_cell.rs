@@ -4,8 +4,8 @@
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{Cell, CellKind, Rect, TextStyle, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::format::count;
 use windtunnel_query::stream_content::{self, is_tombstone, last_seq, unsynced};
+use windtunnel_text::count;
 
 use super::context::{StageContext, message_entity};
 use super::flow_status;

@@ -4,8 +4,8 @@
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::{Replica, StreamView};
-use windtunnel_query::format::count;
 use windtunnel_query::names::Names;
+use windtunnel_text::count;
 
 /// Returns the servers that believe that they lead a stream, if there are several.
 pub(super) fn rivals(stream: &StreamView<'_>) -> Vec<ProcId> {

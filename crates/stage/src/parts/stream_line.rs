@@ -2,8 +2,8 @@
 
 use windtunnel_model::{Anchor, Label, Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::flow::Flow;
-use windtunnel_query::format::escaped;
 use windtunnel_query::partition::is_region_down;
+use windtunnel_text::escaped;
 
 use super::bucket_rows::{Contents, Entry};
 use super::fullness::Usage;

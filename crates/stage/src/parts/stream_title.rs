@@ -8,7 +8,8 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::fence::are_fenced;
-use windtunnel_query::format::{brief, count};
+use windtunnel_query::format::brief;
+use windtunnel_text::count;
 
 use super::context::StageContext;
 use super::fullness::Usage;

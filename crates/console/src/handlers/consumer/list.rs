@@ -4,10 +4,11 @@ use serde_json::json;
 use windtunnel_engine::nats::api::{
     ConsumerInfo, ConsumerListResponse, ConsumerNamesResponse, ServerTime, to_json_text,
 };
+use windtunnel_text::comma;
 
 use super::pick_stream;
 use super::show::ack_policy_name;
-use crate::format::{api_duration, comma};
+use crate::format::api_duration;
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream_find::is_older;
 use crate::handlers::stream_list::{Leaders, members};

@@ -6,9 +6,10 @@ use windtunnel_engine::nats::api::{
     PriorityPolicy, ReplayPolicy, SequenceInfo, ServerTime,
 };
 use windtunnel_engine::nats::time::{go_duration, utc, utc_unix};
+use windtunnel_text::comma;
 
 use crate::columns::Columns;
-use crate::format::{api_duration, comma, date_time, go_time, ibytes};
+use crate::format::{api_duration, date_time, go_time, ibytes};
 use crate::handlers::show::{Detail, add_server_metadata, add_user_metadata, ago};
 
 /// The maximum number of backoff waits that are all listed.

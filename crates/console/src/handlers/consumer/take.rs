@@ -5,11 +5,12 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_text::comma;
 
 use super::show::ack_policy_name;
 use super::{load, pick};
 use crate::echo::LineBuilder;
-use crate::format::{clock, comma, quoted};
+use crate::format::{clock, quoted};
 use crate::handlers::message::header_lines;
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::run::describe_failure;

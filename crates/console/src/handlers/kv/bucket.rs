@@ -3,10 +3,11 @@
 use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
 use windtunnel_engine::nats::api::{Compression, SourceInfo, Storage, StreamConfig, StreamInfo};
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_text::comma;
 
 use super::{execute, op, status};
 use crate::columns::Columns;
-use crate::format::{comma, ibytes};
+use crate::format::ibytes;
 use crate::handlers::show::{
     add_bucket_cluster, add_republish, ago, date, last_seen, size_limit_text, storage,
 };

@@ -7,6 +7,7 @@ pub(crate) mod read;
 use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, Op, OpKind};
 use windtunnel_engine::client::{Call, CallOutcome, InvalidCall};
 use windtunnel_engine::nats::api::{ApiError, ServerTime, StreamInfo};
+use windtunnel_text::capitalized;
 
 use super::run::describe_failure;
 use super::show::date;
@@ -56,7 +57,7 @@ fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &CallOut
             run.hint(format!("`nats kv ls` lists all buckets. `{line}` creates this one."));
         }
         CallOutcome::Invalid(InvalidCall { rule: Some(rule), .. }) => {
-            run.hint(format!("{}.", crate::format::capitalized(rule)))
+            run.hint(format!("{}.", capitalized(rule)))
         }
         _ => {}
     }

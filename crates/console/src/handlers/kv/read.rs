@@ -4,9 +4,9 @@ use unicode_width::UnicodeWidthStr;
 use windtunnel_engine::client::kv::{KvEntry, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::nats::api::response::encode_base64;
+use windtunnel_text::comma;
 
 use super::{created, entries, execute, key_op, op, print_failure};
-use crate::format::comma;
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::{HandlerResult, Invocation, Run};
 use crate::table::Table;

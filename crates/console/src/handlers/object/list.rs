@@ -3,10 +3,11 @@
 use windtunnel_engine::client::object::{ObjectError, ObjectInfo, ObjectResult, Op, OpKind, name};
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::nats::api::ServerTime;
+use windtunnel_text::comma;
 
 use super::bucket::print_bucket;
 use super::{execute, print_failure, show, try_execute};
-use crate::format::{comma, ibytes};
+use crate::format::ibytes;
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream::select_bucket;

@@ -4,9 +4,10 @@ use windtunnel_engine::client::object::{Link, ObjectInfo, hex};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::api::{ServerTime, StreamInfo};
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_text::comma;
 
 use crate::columns::Columns;
-use crate::format::{comma, ibytes};
+use crate::format::ibytes;
 use crate::handlers::show::{add_bucket_cluster, date, size_limit_text, storage, user_metadata};
 
 /// Returns the block of a bucket.

@@ -2,8 +2,8 @@
 
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{Fault, StreamView, World};
-use windtunnel_query::format::{count, list};
 use windtunnel_query::stream_content::state;
+use windtunnel_text::{count, list};
 
 /// The most differences that are named.
 const MAX_DIFFERENCES: usize = 2;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, Deliveries};
-use windtunnel_query::format::grouped;
+use windtunnel_text::grouped;
 
 use super::reading::{Readings, Subject, Value, sums};
 use super::unfinished::unacked;

@@ -7,7 +7,7 @@ use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
 use windtunnel_engine::world::results::{Count, RemovalCause, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::format::grouped;
+use windtunnel_text::grouped;
 
 use super::locks;
 use super::reading::{Readings, Subject, Value, sums};

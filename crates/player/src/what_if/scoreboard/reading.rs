@@ -6,7 +6,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::ConsumerView;
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_query::format::{grouped, spoken};
+use windtunnel_query::format::spoken;
+use windtunnel_text::grouped;
 
 /// The values of a row in one run.
 pub(super) type Readings = BTreeMap<Subject, Value>;

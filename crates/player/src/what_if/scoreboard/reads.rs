@@ -6,7 +6,8 @@ use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operatio
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::nats::Message;
-use windtunnel_query::format::{count, size};
+use windtunnel_query::format::size;
+use windtunnel_text::count;
 
 use super::reading::{Readings, Subject, Value};
 use crate::what_if::settled::SettledRun;

@@ -14,8 +14,8 @@ use windtunnel_engine::world::{Input, World};
 use windtunnel_model::{Busy, ViewModel};
 use windtunnel_query::busy::is_busy;
 use windtunnel_query::calls::only_reads;
-use windtunnel_query::format::count;
 use windtunnel_query::pending::{Due, MAX_SHORT_WAIT};
+use windtunnel_text::count;
 
 use crate::player::lessons::{Divergence, PrepareUntil};
 use crate::player::narration::pick_moments;
