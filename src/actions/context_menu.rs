@@ -5,8 +5,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::JsCast;
-use windtunnel_model::Point;
-use windtunnel_query::format::rounded;
+use windtunnel_model::{Point, rounded};
 
 use super::buttons::{command_button, input_buttons};
 use super::fault_levels::fault_levels;

@@ -5,8 +5,7 @@
 
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
-use windtunnel_model::{LinkProperty, LinkSliders as Picture, SLIDERS_SIZE};
-use windtunnel_query::format::px;
+use windtunnel_model::{LinkProperty, LinkSliders as Picture, SLIDERS_SIZE, px};
 
 use crate::state::handle::PlayerHandle;
 use crate::widgets::drag_number::drag_number;

@@ -2,10 +2,9 @@
 //! the plain stream.
 
 use leptos::prelude::*;
-use windtunnel_model::{CellKind, EntryCell, ShownAs, StoredEntry, TimeLeft};
+use windtunnel_model::{CellKind, EntryCell, ShownAs, StoredEntry, TimeLeft, px};
 use windtunnel_player::PlayerCommand;
 use windtunnel_query::Entity;
-use windtunnel_query::format::px;
 
 use crate::actions::buttons::action_buttons;
 use crate::state::handle::PlayerHandle;

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_model::{Diagram as Picture, FoldHead};
+use windtunnel_model::{Diagram as Picture, FoldHead, rounded};
 use windtunnel_player::PlayerCommand;
 use windtunnel_query::Entity;
-use windtunnel_query::format::rounded;
 use windtunnel_shapes::{diagram, view_box};
 
 use crate::browser::dom::{closest, entity_of};

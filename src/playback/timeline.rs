@@ -3,9 +3,8 @@
 use leptos::ev::KeyboardEvent;
 use leptos::html::Div;
 use leptos::prelude::*;
-use windtunnel_model::{TimelineEvent, TimelineLabel};
+use windtunnel_model::{TimelineEvent, TimelineLabel, rounded};
 use windtunnel_player::PlayerCommand;
-use windtunnel_query::format::rounded;
 
 use crate::state::handle::PlayerHandle;
 

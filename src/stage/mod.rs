@@ -17,9 +17,8 @@ mod zoom;
 
 use leptos::prelude::*;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::Stage as Picture;
+use windtunnel_model::{Stage as Picture, px};
 use windtunnel_player::PlayerCommand;
-use windtunnel_query::format::px;
 use windtunnel_shapes::{background, motion, topology, view_box};
 
 use super::actions::link_sliders::StageLinkSliders;

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::svg::Svg;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{Point, Rect, Stage as Picture};
+use windtunnel_model::{Point, Rect, Stage as Picture, px, rounded};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{px, rounded};
 use windtunnel_stage::camera::{Camera, Viewport};
 
 use crate::state::handle::PlayerHandle;

@@ -3,9 +3,8 @@
 
 use js_sys::Date;
 use leptos::prelude::*;
-use windtunnel_model::Busy;
+use windtunnel_model::{Busy, rounded};
 use windtunnel_player::{OpenError, Opened, Opening, Source};
-use windtunnel_query::format::rounded;
 
 use super::slices::{now_ms, work_briefly, yield_to_browser};
 use crate::widgets::translation::phrase;

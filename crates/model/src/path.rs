@@ -1,6 +1,6 @@
 //! The path of a line on the stage. Packets travel along it too.
 
-use windtunnel_query::format::px;
+use crate::px;
 
 use super::geometry::{Point, Rect};
 

@@ -1,8 +1,7 @@
 //! Applications on the stage, with their buttons and their tasks, values or chunks.
 
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_model::{AppPill, Icon, Point};
-use windtunnel_query::format::px;
+use windtunnel_model::{AppPill, Icon, Point, px};
 
 use super::shape::{Shape, classes};
 

@@ -1,8 +1,7 @@
 //! Clusters on the stage: their panels, their health, and the buttons that fold them.
 
-use windtunnel_model::{ClusterPanel, Health, Point, Rect, Tone};
+use windtunnel_model::{ClusterPanel, Health, Point, Rect, Tone, px};
 use windtunnel_query::Entity;
-use windtunnel_query::format::px;
 
 use super::shape::{Shape, classes, cross_path};
 use super::signs::{HEALTH, hit_area};

@@ -1,7 +1,6 @@
 //! Consumers on the stage: a lane with its marks and its pointer, or a dot on the arrow to an app.
 
-use windtunnel_model::{ConsumerLane, ConsumerMark, LaneMark, MarkLook, Point, Sign};
-use windtunnel_query::format::px;
+use windtunnel_model::{ConsumerLane, ConsumerMark, LaneMark, MarkLook, Point, Sign, px};
 
 use super::shape::{Shape, classes};
 use super::signs::LANE_SIGNS;

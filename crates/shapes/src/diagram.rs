@@ -2,9 +2,8 @@
 
 use std::ops::Range;
 
-use windtunnel_model::{Arrow, ArrowState, Diagram, Lane, Mark, MarkKind, Point, Rect, Tone};
+use windtunnel_model::{Arrow, ArrowState, Diagram, Lane, Mark, MarkKind, Point, Rect, Tone, px};
 use windtunnel_query::Entity;
-use windtunnel_query::format::px;
 
 use super::shape::{Shape, classes, cross_path};
 

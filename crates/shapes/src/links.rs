@@ -1,8 +1,7 @@
 //! The lines on the stage: links between processes, and flows between streams.
 
-use windtunnel_model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState, Path, Point};
+use windtunnel_model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState, Path, Point, px};
 use windtunnel_query::flow::FlowState;
-use windtunnel_query::format::px;
 
 use super::shape::{Shape, classes};
 

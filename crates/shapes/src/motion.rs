@@ -1,10 +1,9 @@
 //! Moving things: frames in flight, and arrivals that just happened.
 
 use windtunnel_model::{
-    Countdown, Motion, Packet, Point, Pulse, Rect, Symbol, TimerKind, TimerLook,
+    Countdown, Motion, Packet, Point, Pulse, Rect, Symbol, TimerKind, TimerLook, px, rounded,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::format::{px, rounded};
 
 use super::shape::{Shape, classes};
 use super::symbols::symbol_path;

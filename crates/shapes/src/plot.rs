@@ -5,8 +5,7 @@
 
 use std::fmt::Write;
 
-use windtunnel_model::Point;
-use windtunnel_query::format::rounded;
+use windtunnel_model::{Point, rounded};
 
 use super::Shape;
 

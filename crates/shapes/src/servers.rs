@@ -1,8 +1,7 @@
 //! Servers on the stage: hexagons with their crowns, roles and faults.
 
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_model::{Point, Rect, ServerHex, Sign};
-use windtunnel_query::format::px;
+use windtunnel_model::{Point, Rect, ServerHex, Sign, px};
 
 use super::shape::{Shape, classes, cross_path};
 use super::signs::{ROLE, hit_area};

@@ -2,9 +2,8 @@
 
 use std::borrow::Cow;
 
-use windtunnel_model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect};
+use windtunnel_model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, decimal, px, rounded};
 use windtunnel_query::Entity;
-use windtunnel_query::format::{decimal, px, rounded};
 
 /// The lines of the logo, 24 by 24, each with its class.
 pub const LOGO: [(&str, &str); 3] = [

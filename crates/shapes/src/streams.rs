@@ -1,10 +1,9 @@
 //! Streams on the stage: stream rows and cards with their messages.
 
 use windtunnel_model::{
-    Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, Tone, ViewSwitch,
+    Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, Tone, ViewSwitch, px,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::format::px;
 
 use super::shape::{Shape, classes, cross_path};
 use super::signs::{COPY_STATE, cell_sign, label_with_terms};

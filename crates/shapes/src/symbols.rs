@@ -1,7 +1,6 @@
 //! The outlines of small signs: of the classes of traffic, and of the signs that the legend explains.
 
-use windtunnel_model::{Sign, Symbol};
-use windtunnel_query::format::px;
+use windtunnel_model::{Sign, Symbol, px};
 
 /// Returns the path data of a symbol with the radius `r`, centred at the origin, and whether it is filled.
 pub fn symbol_path(symbol: Symbol, r: f64) -> (String, bool) {

@@ -1,7 +1,6 @@
 //! The marks below tokens, and the sliding of all that moves with them.
 
-use windtunnel_model::{LaneMark, MarkState, Sign};
-use windtunnel_query::format::px;
+use windtunnel_model::{LaneMark, MarkState, Sign, px};
 
 use super::shape::{Shape, cross_path};
 use super::signs::LANE_SIGNS;

@@ -1,7 +1,7 @@
 //! The axes of the charts: their ranges, and ticks at round numbers.
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_query::format::rounded;
+use windtunnel_model::rounded;
 use windtunnel_shapes::plot::round_up;
 
 /// The number of intervals between the ticks of the time axis, at most.

@@ -9,8 +9,7 @@ use std::sync::Arc;
 use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::{FaultOrigin, Measure};
-use windtunnel_model::Point;
-use windtunnel_query::format::rounded;
+use windtunnel_model::{Point, rounded};
 use windtunnel_shapes::Shape;
 use windtunnel_shapes::plot::{Steps, percent, round_up, rule, stretched_box, text};
 

@@ -6,8 +6,7 @@ mod tests;
 
 use std::fmt::{self, Display, Write};
 
-use windtunnel_model::{Rect, Stage, Tone, ViewModel};
-use windtunnel_query::format::rounded;
+use windtunnel_model::{Rect, Stage, Tone, ViewModel, rounded};
 
 use super::motion::motion;
 use super::shape::{Shape, view_box};
