@@ -12,7 +12,7 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Input;
 use windtunnel_player::PlayerCommand;
 use windtunnel_query::Entity;
-use windtunnel_query::files::{FileClient, FilePanel, ListedObject, download, get, put};
+use windtunnel_query::stores::files::{FileClient, FilePanel, ListedObject, download, get, put};
 
 use crate::browser::download::save;
 use crate::browser::read_file::{read_file, take_chosen_file, take_dropped_files};

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
-use windtunnel_query::files::portions;
+use windtunnel_query::stores::files::portions;
 
 /// The event on the window after a download in a sandboxed frame. Browsers do not say whether they block it.
 pub(crate) const MAY_BE_BLOCKED: &str = "windtunnel:download-may-be-blocked";

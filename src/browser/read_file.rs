@@ -5,7 +5,7 @@ use bytes::Bytes;
 use leptos::prelude::event_target;
 use wasm_bindgen_futures::JsFuture;
 use windtunnel_engine::client::object::{File, Hasher};
-use windtunnel_query::files::size_error;
+use windtunnel_query::stores::files::size_error;
 
 /// The number of bytes that are read and hashed at a time.
 const SLICE_BYTES: u32 = 1 << 20;

@@ -1,7 +1,7 @@
 //! The user's last call as code, and its answer.
 
 use leptos::prelude::*;
-use windtunnel_query::last_call::{Answer, LastCall};
+use windtunnel_query::apps::last_call::{Answer, LastCall};
 
 use crate::browser::focus::is_focused;
 use crate::panels::code::languages;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_query::availability::{Availability, StatusTableView};
+use windtunnel_query::outages::availability::{Availability, StatusTableView};
 
 use crate::state::announcer::Topic;
 use crate::state::handle::PlayerHandle;

@@ -15,7 +15,7 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::Input;
 use windtunnel_model::{Badge, Inspection, Stat};
 use windtunnel_query::Entity;
-use windtunnel_query::last_call::last_call;
+use windtunnel_query::apps::last_call::last_call;
 
 use super::actions::buttons::{action_buttons, input_buttons};
 use super::actions::diagnosis::diagnosis_view;

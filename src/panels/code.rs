@@ -9,7 +9,7 @@ use windtunnel_panels::editing::runtime_of;
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_query::Entity;
-use windtunnel_query::calls::Calls;
+use windtunnel_query::apps::calls::Calls;
 use windtunnel_samples::{Code, Language, Note};
 
 use crate::browser::clipboard;

@@ -9,9 +9,9 @@ use windtunnel_engine::world::Event;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::Past;
 use windtunnel_model::caption_builder::CaptionBuilder;
-use windtunnel_query::bucket;
-use windtunnel_query::bucket::Loss;
 use windtunnel_query::format::size;
+use windtunnel_query::stores::bucket;
+use windtunnel_query::stores::bucket::Loss;
 use windtunnel_text::count;
 
 /// Adds the meaning of a publish, to follow the client's name: " puts config/db.host". Returns the unchanged

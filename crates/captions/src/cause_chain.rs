@@ -6,7 +6,7 @@ use windtunnel_engine::world::{Event, Note};
 use windtunnel_model::Reason;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_query::Entity;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 use windtunnel_query::format::seconds;
 use windtunnel_text::count;
 

@@ -36,7 +36,7 @@ use windtunnel_engine::world::{Event, Note};
 use windtunnel_events::kinds;
 use windtunnel_events::step_index::Hop;
 use windtunnel_model::Caption;
-use windtunnel_query::notes::server_note;
+use windtunnel_query::events::notes::server_note;
 
 pub use idle::{beginning, failed_press};
 pub use input::describe_call;

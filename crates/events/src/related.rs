@@ -6,8 +6,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId};
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_query::Entity;
-use windtunnel_query::causes::root;
-use windtunnel_query::flow::Flow;
+use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::events::causes::root;
 use windtunnel_query::names::Names;
 
 use super::message_trace;

@@ -21,7 +21,7 @@ use windtunnel_engine::world::{Event, Node};
 use windtunnel_model::WireLine;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::{command_text, consumer_command_text};
+use windtunnel_query::streams::stream_content::{command_text, consumer_command_text};
 use windtunnel_text::{count, escaped};
 
 use super::gateway_reply::with_prefixes;

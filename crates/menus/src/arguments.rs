@@ -17,8 +17,8 @@ use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::world::bucket::{BucketKind, Object, ObjectStore, Revision, SubjectKind};
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 use windtunnel_query::Entity;
-use windtunnel_query::promotion::{is_same, origin_of};
-use windtunnel_query::stream_content::{StoredMessage, get, newest};
+use windtunnel_query::copies::promotion::{is_same, origin_of};
+use windtunnel_query::streams::stream_content::{StoredMessage, get, newest};
 
 use super::add_app::{cluster_of, stream_of};
 use super::growth;

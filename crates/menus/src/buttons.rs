@@ -7,7 +7,7 @@ use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClusterId, Input, World};
 use windtunnel_model::{Action, ActionKind};
-use windtunnel_query::files::client_of;
+use windtunnel_query::stores::files::client_of;
 
 /// The offset of the numbers in messages from an application's *Publish* button. The ID of the client's next
 /// operation is added to it, so the numbers begin at 101, and skip one for each other operation.

@@ -5,7 +5,7 @@ use windtunnel_engine::world::faults::FAULTS;
 use windtunnel_engine::world::{FaultKind, Input, World};
 use windtunnel_model::{ActionKind, FaultLevel, FaultLevels};
 use windtunnel_query::Entity;
-use windtunnel_query::faults::value_text;
+use windtunnel_query::outages::faults::value_text;
 
 /// Returns the adjustable faults of a thing.
 pub(crate) fn levels(world: &World, entity: &Entity) -> Vec<FaultLevels> {
@@ -45,8 +45,8 @@ fn choices(
 mod tests {
     use windtunnel_engine::kernel::{Span, Time};
     use windtunnel_engine::world::faults::CLOCK;
-    use windtunnel_query::faults::describe_faults;
     use windtunnel_query::names::Names;
+    use windtunnel_query::outages::faults::describe_faults;
     use windtunnel_testing::worlds;
 
     use super::*;

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{ClusterId, Fault, Input, Node, World};
 use windtunnel_model::{Action, ActionKind, ActiveFault, Faults};
 use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
-use windtunnel_query::partition::partitions;
+use windtunnel_query::outages::partition::partitions;
 
 use super::fault_levels;
 use super::growth::leaf_link;

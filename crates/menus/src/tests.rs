@@ -8,8 +8,8 @@ use windtunnel_model::{
     CellKind, LayoutHints, LinkProperty, LinkSliders, Rect, SLIDERS_SIZE, Stage,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::faults::describe_faults;
 use windtunnel_query::names::Names;
+use windtunnel_query::outages::faults::describe_faults;
 use windtunnel_stage::layout::{Slots, Unfolding};
 use windtunnel_stage::parts::{self, Attention};
 use windtunnel_testing::read_content;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_lesson::PressError;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::prose::Block;
-use windtunnel_query::last_call::LastCall;
+use windtunnel_query::apps::last_call::LastCall;
 
 use super::lesson::WordsView;
 

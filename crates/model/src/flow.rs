@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_query::Entity;
-use windtunnel_query::flow::FlowState;
+use windtunnel_query::copies::flow::FlowState;
 
 use super::geometry::{Label, Pill};
 use super::palette::Tone;

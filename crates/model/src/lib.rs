@@ -135,7 +135,7 @@ pub struct ViewModel {
     /// The controls of the playground, or of the lesson's step.
     pub controls: Option<Arc<controls::ControlsView>>,
     /// The status table of the playground or the lesson.
-    pub status_table: Option<Arc<windtunnel_query::availability::StatusTableView>>,
+    pub status_table: Option<Arc<windtunnel_query::outages::availability::StatusTableView>>,
     /// The chart of the playground.
     pub chart: Option<Arc<ChartView>>,
     /// The user's programs.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_query::Entity;
-use windtunnel_query::retry::Retry;
+use windtunnel_query::outages::retry::Retry;
 
 use super::geometry::Pill;
 use super::path::Path;

@@ -16,9 +16,9 @@ use windtunnel_engine::world::{
 };
 use windtunnel_model::StatusLine;
 use windtunnel_query::Entity;
-use windtunnel_query::bucket::Watcher;
-use windtunnel_query::flow::Flow;
+use windtunnel_query::copies::flow::Flow;
 use windtunnel_query::names::{Names, with_region};
+use windtunnel_query::stores::bucket::Watcher;
 
 /// The most readers of one stream that get a line.
 const MAX_READERS: usize = 8;

@@ -8,8 +8,8 @@ use windtunnel_engine::server;
 use windtunnel_engine::world::results::CallId;
 use windtunnel_engine::world::{EventKind, Note, World};
 
-use super::causes::causes;
 use crate::Entity;
+use crate::events::causes::causes;
 
 /// Returns what is wrong with an entity; `None` if nothing is, or if it is merely idle.
 pub fn diagnose_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<Diagnosis> {

@@ -1,5 +1,5 @@
 //! What is still to come in a world, as data. The state shows what is under way, and a forecast finds out
-//! whether and when that ends. `text/pending` has the words.
+//! whether and when that ends. `captions/pending` has the words.
 
 use std::task::{Poll, ready};
 
@@ -12,10 +12,10 @@ use windtunnel_engine::world::forecast::{ConsumerName, Forecast, Unfinished};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{ClusterId, StreamName, StreamView, World};
 
-use super::promotion::Promoted;
-use super::retry::{Retry, frames_in_flight, has_reconnecting_link};
-use super::stream_content::{get, last_seq};
-use crate::busy::{busy_apps, is_busy};
+use crate::apps::busy::{busy_apps, is_busy};
+use crate::copies::promotion::Promoted;
+use crate::outages::retry::{Retry, frames_in_flight, has_reconnecting_link};
+use crate::streams::stream_content::{get, last_seq};
 
 /// The longest wait that counts as soon.
 pub const MAX_SHORT_WAIT: Span = Span::secs(60);

@@ -1,7 +1,7 @@
 //! The lines on the stage: links between processes, and flows between streams.
 
 use windtunnel_model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState, Path, Point, px};
-use windtunnel_query::flow::FlowState;
+use windtunnel_query::copies::flow::FlowState;
 
 use super::shape::{Shape, classes};
 

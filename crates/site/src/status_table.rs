@@ -1,7 +1,7 @@
 //! A status table as static HTML, with the elements of the live one in `src/controls`.
 
 use maud::{Markup, html};
-use windtunnel_query::availability::{Availability, StatusTableView};
+use windtunnel_query::outages::availability::{Availability, StatusTableView};
 
 /// Draws a table with its answers.
 pub(crate) fn draw(view: &StatusTableView) -> Markup {

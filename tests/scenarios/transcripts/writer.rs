@@ -7,8 +7,8 @@ use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::world::results::Count;
 use windtunnel_model::{Caption, LayoutHints, Motion, Section, Stage, ViewModel};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_query::availability::StatusTableView;
-use windtunnel_query::last_call::Answer;
+use windtunnel_query::apps::last_call::Answer;
+use windtunnel_query::outages::availability::StatusTableView;
 use windtunnel_shapes::{self as shapes, Shape};
 
 /// The number of ticks in a second of screen time.

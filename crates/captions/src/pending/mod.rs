@@ -10,12 +10,12 @@ use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{StreamName, World};
 use windtunnel_query::Entity;
-use windtunnel_query::busy::busy_apps;
+use windtunnel_query::apps::busy::busy_apps;
 use windtunnel_query::diagnosis;
 use windtunnel_query::format::time_left;
 use windtunnel_query::names::Names;
 use windtunnel_query::pending::{Awaited, Due, Pending};
-use windtunnel_query::stream_content::{get, is_tombstone};
+use windtunnel_query::streams::stream_content::{get, is_tombstone};
 use windtunnel_text::{capitalized, list};
 
 /// The words with which the page asks the user to let the time pass.

@@ -10,10 +10,10 @@ use windtunnel_engine::world::{ClusterId, Outage, Role, SourcingView, StreamName
 use windtunnel_query::Entity;
 use windtunnel_query::format::time_left;
 use windtunnel_query::names::{Names, stream_name};
-use windtunnel_query::partition::is_region_down;
+use windtunnel_query::outages::partition::is_region_down;
+use windtunnel_query::outages::retry::Retry;
 use windtunnel_query::pending::{Awaited, Due, Pending};
-use windtunnel_query::retry::Retry;
-use windtunnel_query::stream_move::Move;
+use windtunnel_query::streams::stream_move::Move;
 use windtunnel_text::count;
 
 use super::reachability::{describe_broken_gateway, describe_cut};

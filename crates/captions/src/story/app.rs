@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::world::{self, Role};
 use windtunnel_events::routine::is_retry;
-use windtunnel_query::notes::client_note;
+use windtunnel_query::events::notes::client_note;
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::key_change::KeyChange;

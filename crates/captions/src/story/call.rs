@@ -4,8 +4,8 @@ use windtunnel_engine::client::kv::OpKind;
 use windtunnel_engine::client::{Behaviour, Call, CallOutcome, Client, Note, OpId, OpRecord};
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_events::kinds::went_wrong;
-use windtunnel_query::causes::causes;
-use windtunnel_query::notes::client_note;
+use windtunnel_query::events::causes::causes;
+use windtunnel_query::events::notes::client_note;
 
 use super::Context;
 

@@ -11,8 +11,8 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_events::kinds::went_wrong;
 use windtunnel_events::routine::is_retry;
 use windtunnel_model::traffic_class::is_error;
-use windtunnel_query::notes::{client_note, server_note};
-use windtunnel_query::stream_content::{is_tombstone, newest};
+use windtunnel_query::events::notes::{client_note, server_note};
+use windtunnel_query::streams::stream_content::{is_tombstone, newest};
 
 use super::call::{AppCall, Prospect};
 use super::key_change::KeyChange;

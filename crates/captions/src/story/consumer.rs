@@ -10,7 +10,7 @@ use windtunnel_engine::nats::api::{AckPolicy, ApiError, StreamSource};
 use windtunnel_engine::server::{ConsumerNote, Note, SourcingNote};
 use windtunnel_engine::world;
 use windtunnel_engine::world::ConsumerView;
-use windtunnel_query::notes::server_note;
+use windtunnel_query::events::notes::server_note;
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::nouns::is_chunk;

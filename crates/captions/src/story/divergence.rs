@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, Role};
-use windtunnel_query::fence::are_fenced;
-use windtunnel_query::promotion::Promoted;
+use windtunnel_query::copies::fence::are_fenced;
+use windtunnel_query::copies::promotion::Promoted;
 
 use super::nouns::noun;
 use super::template::{Template, tell};

@@ -5,7 +5,7 @@ use windtunnel_engine::client::{Call, CallOutcome, kv, object};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::results::{CallId, Reason};
 use windtunnel_engine::world::{ClusterId, Group, Obstacle, Outage};
-use windtunnel_query::partition::is_region_down;
+use windtunnel_query::outages::partition::is_region_down;
 
 use super::call::AppCall;
 use super::template::{Template, tell};

@@ -5,8 +5,8 @@ use windtunnel_engine::jetstream::raft::Role;
 use windtunnel_engine::kernel::{EventKind, Loss, OneShotFault, ProcId, ProcState};
 use windtunnel_engine::server::Timer;
 use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
-use windtunnel_query::notes::client_note;
-use windtunnel_query::stream_content::newest;
+use windtunnel_query::events::notes::client_note;
+use windtunnel_query::streams::stream_content::newest;
 
 use super::call::has_restarted;
 use super::template::{Template, exact, tell};

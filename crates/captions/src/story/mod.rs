@@ -49,9 +49,9 @@ use windtunnel_engine::world::{ClusterId, Event, Input, JetStreamId, Note, Strea
 use windtunnel_events::step_index::Hop;
 use windtunnel_model::Caption;
 use windtunnel_model::caption_builder::CaptionBuilder;
+use windtunnel_query::events::notes::{client_note, server_note};
 use windtunnel_query::names::Names;
-use windtunnel_query::notes::{client_note, server_note};
-use windtunnel_query::stream_content::{StoredMessage, get};
+use windtunnel_query::streams::stream_content::{StoredMessage, get};
 
 use super::HopEvents;
 pub use harm::harmed_stream;

@@ -11,7 +11,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{NodeInput, Note};
 use windtunnel_model::caption_builder::inbox_owner;
 use windtunnel_model::traffic_class::is_api;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 
 use super::key_change::KeyChange;
 use super::template::{Template, tell};

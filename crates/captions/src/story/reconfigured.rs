@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{self, StreamConfig, StreamSource};
-use windtunnel_query::fence::are_fenced;
-use windtunnel_query::promotion::origin_of;
+use windtunnel_query::copies::fence::are_fenced;
+use windtunnel_query::copies::promotion::origin_of;
 
 use super::template::{Template, tell};
 use super::words::Word;

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::world::StreamName;
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 
 use super::Context;
 

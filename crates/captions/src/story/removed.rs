@@ -11,7 +11,7 @@ use windtunnel_engine::server::{Note, Removal, RemovedMessage};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_engine::world::results::{RemovalCause, StreamKey};
-use windtunnel_query::stream_content::is_tombstone;
+use windtunnel_query::streams::stream_content::is_tombstone;
 
 use super::call::AppCall;
 use super::nouns::Noun;

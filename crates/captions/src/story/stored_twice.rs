@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use windtunnel_engine::server;
 use windtunnel_engine::world::Event;
-use windtunnel_query::notes::server_note;
-use windtunnel_query::overlap::overlaps_of;
+use windtunnel_query::events::notes::server_note;
+use windtunnel_query::streams::overlap::overlaps_of;
 
 use super::call::AppCall;
 use super::template::{Template, tell};

@@ -8,8 +8,8 @@ use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::server::{META, Note};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
-use windtunnel_query::bucket::Loss;
-use windtunnel_query::stream_content::{is_tombstone, newest};
+use windtunnel_query::stores::bucket::Loss;
+use windtunnel_query::streams::stream_content::{is_tombstone, newest};
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::election::{election_story, stream_of};
@@ -264,9 +264,11 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
 
 /// Returns the subject of the rejected message.
 fn rejected_subject<'a>(cx: &Context<'a>) -> Option<&'a str> {
-    windtunnel_query::causes::causes(cx.names, cx.event.id).find_map(|cause| match &cause.kind {
-        EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
-        _ => None,
+    windtunnel_query::events::causes::causes(cx.names, cx.event.id).find_map(|cause| {
+        match &cause.kind {
+            EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
+            _ => None,
+        }
     })
 }
 

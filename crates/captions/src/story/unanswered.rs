@@ -6,7 +6,7 @@ use windtunnel_engine::client::{Call, CallOutcome, OpRecord};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::server::Note;
 use windtunnel_engine::world::results::Placement;
-use windtunnel_query::stream_content::StoredMessage;
+use windtunnel_query::streams::stream_content::StoredMessage;
 
 use super::template::{Template, tell};
 use super::words::Word;

@@ -4,7 +4,7 @@
 use windtunnel_engine::world::SourcingView;
 use windtunnel_events::step_index::Hop;
 use windtunnel_query::names::Names;
-use windtunnel_query::retry::long_waits;
+use windtunnel_query::outages::retry::long_waits;
 
 use super::template::{Template, tell};
 use super::words::Word;

@@ -17,9 +17,9 @@ use windtunnel_engine::world::results::RemovalCause;
 use windtunnel_events::api_name::api_name;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::Entity;
+use windtunnel_query::events::notes::client_note;
 use windtunnel_query::format::{brief, link_properties};
 use windtunnel_query::names::stream_name;
-use windtunnel_query::notes::client_note;
 use windtunnel_text::{capitalized, escaped, short, spelled};
 
 use super::nouns::{Noun, noun, numbered};

@@ -3,7 +3,7 @@
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ConsumerView, World};
-use windtunnel_query::promotion::{Origin, Promoted};
+use windtunnel_query::copies::promotion::{Origin, Promoted};
 use windtunnel_text::list;
 
 use super::step::{Advice, AdviceStep, named};

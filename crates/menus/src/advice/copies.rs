@@ -1,7 +1,7 @@
 //! The other streams that mirror or source a former origin: a promotion does not redirect them.
 
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::promotion::{Origin, Promoted, is_same};
+use windtunnel_query::copies::promotion::{Origin, Promoted, is_same};
 
 use super::step::{Advice, named};
 

@@ -7,8 +7,8 @@ use windtunnel_console::{domain, replicas_for, shares_jetstream};
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::fence::is_fenced;
-use windtunnel_query::promotion::{Missing, Origin, Promoted};
+use windtunnel_query::copies::fence::is_fenced;
+use windtunnel_query::copies::promotion::{Missing, Origin, Promoted};
 use windtunnel_text::count;
 
 use super::copies::warnings;

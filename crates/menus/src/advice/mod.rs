@@ -12,8 +12,8 @@ mod stored_twice;
 
 use windtunnel_engine::world::World;
 use windtunnel_query::Entity;
-use windtunnel_query::overlap::overlaps_of;
-use windtunnel_query::promotion::Promoted;
+use windtunnel_query::copies::promotion::Promoted;
+use windtunnel_query::streams::overlap::overlaps_of;
 
 pub(crate) use step::{Advice, AdviceStep};
 

@@ -5,9 +5,9 @@ use windtunnel_engine::nats::api::{StreamConfig, StreamSource};
 use windtunnel_engine::nats::subject::tokens;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::fence::{FENCED, is_fenced};
-use windtunnel_query::promotion::{origin_of, wanted_after};
-use windtunnel_query::stream_content::{last_seq, newest};
+use windtunnel_query::copies::fence::{FENCED, is_fenced};
+use windtunnel_query::copies::promotion::{origin_of, wanted_after};
+use windtunnel_query::streams::stream_content::{last_seq, newest};
 use windtunnel_text::count;
 
 use super::step::{Advice, AdviceStep, named};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::nats::subject::overlaps;
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::overlap::Overlap;
+use windtunnel_query::streams::overlap::Overlap;
 
 use super::step::{Advice, AdviceStep, named};
 

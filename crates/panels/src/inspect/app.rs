@@ -19,7 +19,7 @@ use windtunnel_model::{
     Action, ActionKind, Inspection, Row, Section, SettingRow, SettingsPanel, Stat, Tab, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::activity;
+use windtunnel_query::apps::activity;
 use windtunnel_query::format::age;
 use windtunnel_query::names::Names;
 use windtunnel_text::{count, escaped, grouped, short};

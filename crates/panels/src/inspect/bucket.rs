@@ -5,11 +5,11 @@ use windtunnel_engine::world::bucket::{Bucket, Key};
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{CellKind, EntryCell, Row, Section, Stat, StoredEntry, TimeLeft, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::bucket;
-use windtunnel_query::bucket::Loss;
 use windtunnel_query::format::{age, brief, size, time_left};
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::{self, Stream};
+use windtunnel_query::stores::bucket;
+use windtunnel_query::stores::bucket::Loss;
+use windtunnel_query::streams::stream_content::{self, Stream};
 use windtunnel_text::{escaped, grouped};
 
 use super::entries;

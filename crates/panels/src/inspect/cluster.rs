@@ -6,7 +6,7 @@ use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{Inspection, Row, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content;
+use windtunnel_query::streams::stream_content;
 use windtunnel_text::grouped;
 
 use super::gateway;

@@ -12,7 +12,7 @@ use windtunnel_model::{Badge, Inspection, Row, Section, StripCell, StripState, T
 use windtunnel_query::Entity;
 use windtunnel_query::format::age;
 use windtunnel_query::names::{Names, served_stream_name};
-use windtunnel_query::stream_content::{self, Stream};
+use windtunnel_query::streams::stream_content::{self, Stream};
 use windtunnel_text::{count, grouped};
 
 use super::parts::{

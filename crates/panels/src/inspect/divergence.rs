@@ -5,7 +5,7 @@ use windtunnel_engine::world::results::Side;
 use windtunnel_model::{Row, Section};
 use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::get;
+use windtunnel_query::streams::stream_content::get;
 use windtunnel_text::escaped;
 
 use super::parts::{MAX_DATA_CHARS, row, table};

@@ -4,8 +4,8 @@
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::{Row, Section, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::bucket::Watcher;
 use windtunnel_query::names::Names;
+use windtunnel_query::stores::bucket::Watcher;
 use windtunnel_text::count;
 
 use super::parts::{row, table};

@@ -8,10 +8,10 @@ use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
 use windtunnel_engine::nats::api::to_json_text;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::flow::Flow;
+use windtunnel_query::copies::flow::Flow;
 use windtunnel_query::format::age;
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::StoredMessage;
+use windtunnel_query::streams::stream_content::StoredMessage;
 use windtunnel_text::{count, escaped, grouped};
 
 use super::parts::{

@@ -9,10 +9,10 @@ use windtunnel_engine::world::{ClusterId, Replica};
 use windtunnel_menus::buttons::delete_action;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::bucket;
 use windtunnel_query::format::{age, size};
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::{self, StoredMessage, is_tombstone};
+use windtunnel_query::stores::bucket;
+use windtunnel_query::streams::stream_content::{self, StoredMessage, is_tombstone};
 use windtunnel_text::escaped;
 
 use super::parts::{badge, fact, facts, headers_table, linked_fact, row, stat, table};

@@ -28,8 +28,8 @@ mod tests;
 use windtunnel_engine::world::World;
 use windtunnel_model::{Inspection, Section, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::names::Names;
+use windtunnel_query::outages::faults::faults_besides_state;
 
 /// The number of rows that a long list shows at first.
 pub const DEFAULT_ROWS: usize = 12;

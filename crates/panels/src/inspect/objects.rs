@@ -4,10 +4,10 @@ use windtunnel_engine::world::bucket::{Object, ObjectStore, Upload};
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{CellKind, EntryCell, Fact, ReplicaCells, Section, Stat, StoredEntry, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::bucket;
 use windtunnel_query::format::{age, size};
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::{self, Stream};
+use windtunnel_query::stores::bucket;
+use windtunnel_query::streams::stream_content::{self, Stream};
 use windtunnel_text::count;
 
 use super::entries;

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::{Row, Section, Tone};
-use windtunnel_query::flow::Flow;
+use windtunnel_query::copies::flow::Flow;
 use windtunnel_query::names::Names;
 use windtunnel_text::grouped;
 

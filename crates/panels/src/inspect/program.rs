@@ -8,9 +8,9 @@ use windtunnel_engine::server;
 use windtunnel_engine::world::{ClusterId, Event, Note, Workers, World};
 use windtunnel_model::{ProgramState, ProgramView, Programs, Stat, Tab};
 use windtunnel_query::Entity;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
+use windtunnel_query::events::notes::server_note;
 use windtunnel_query::names::Names;
-use windtunnel_query::notes::server_note;
 
 use super::parts::{fact, facts, process_fact, stat};
 

@@ -10,7 +10,7 @@ use windtunnel_model::{Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{brief, format_delay};
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content;
+use windtunnel_query::streams::stream_content;
 use windtunnel_text::grouped;
 
 use super::gateway;

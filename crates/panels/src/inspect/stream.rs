@@ -12,7 +12,7 @@ use windtunnel_model::{Badge, Inspection, Row, Section, ShownAs, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::{age, size};
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::{self, is_tombstone};
+use windtunnel_query::streams::stream_content::{self, is_tombstone};
 use windtunnel_text::{count, escaped, grouped};
 
 use super::parts::{

@@ -10,7 +10,7 @@ use windtunnel_engine::world::results::{HistoryPoint, Past, TrackedMessage};
 use windtunnel_engine::world::{Event, EventKind, World};
 use windtunnel_events::pulls_and_acks::AckMessage;
 use windtunnel_events::step_index::StepIndex;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 use windtunnel_query::names::SentFrame;
 
 use super::words;

@@ -33,8 +33,8 @@ use windtunnel_lesson::Autoplay;
 use windtunnel_menus::run_until::{Suggestion, suggestions};
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_query::Entity;
-use windtunnel_query::calls::{Calls, calls};
-use windtunnel_query::files::{self, FilePanel};
+use windtunnel_query::apps::calls::{Calls, calls};
+use windtunnel_query::stores::files::{self, FilePanel};
 use windtunnel_what_if::Change;
 
 use command::Direction;

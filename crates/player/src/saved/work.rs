@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::Digest;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 use windtunnel_lesson::{Lesson, page, third_party};
-use windtunnel_query::files;
+use windtunnel_query::stores::files;
 
 use super::{ProgramDrafts, SaveError};
 use crate::drawer::OpenPanels;

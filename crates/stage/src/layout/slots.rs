@@ -11,7 +11,7 @@ use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, Topology};
 use windtunnel_lesson::DrawOptions;
 use windtunnel_model::tints::Tints;
-use windtunnel_query::app_streams::Reading;
+use windtunnel_query::apps::app_streams::Reading;
 
 use super::form::MAX_KEY_ROWS;
 use super::lane_slots::LaneSlots;

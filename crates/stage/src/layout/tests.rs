@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_query::app_streams::Reading;
+use windtunnel_query::apps::app_streams::Reading;
 
 use super::*;
 

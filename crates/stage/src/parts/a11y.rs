@@ -5,9 +5,9 @@ use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
 use windtunnel_model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
 use windtunnel_query::Entity;
-use windtunnel_query::faults::faults_besides_state;
 use windtunnel_query::format::link_properties;
 use windtunnel_query::names::{Names, served_stream_name};
+use windtunnel_query::outages::faults::faults_besides_state;
 use windtunnel_text::{count, list};
 
 use super::consumer_words::has_lane;

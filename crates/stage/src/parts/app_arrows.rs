@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::{AppArrow, AppPill, Path, Point, Rect, Stage, StreamRow};
-use windtunnel_query::bucket::Watcher;
+use windtunnel_query::stores::bucket::Watcher;
 
 use super::app_words::{failed_write, last_call};
 use super::consumer_words::{consumers_in_use, has_lane};

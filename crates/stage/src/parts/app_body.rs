@@ -14,9 +14,9 @@ use windtunnel_model::{
     Tone,
 };
 use windtunnel_query::Entity;
+use windtunnel_query::apps::holding::{Holding, Progress, Transfer};
 use windtunnel_query::format::size;
-use windtunnel_query::holding::{Holding, Progress, Transfer};
-use windtunnel_query::stream_content::get;
+use windtunnel_query::streams::stream_content::get;
 use windtunnel_text::{count, escaped, grouped};
 
 use super::app_record::add_finished_tasks;

@@ -9,7 +9,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
 use windtunnel_model::caption_builder::inbox_owner;
 use windtunnel_model::{Icon, ProgramState, TextStyle, Tone};
-use windtunnel_query::activity;
+use windtunnel_query::apps::activity;
 use windtunnel_query::format::size;
 use windtunnel_query::names::Names;
 use windtunnel_text::{count, escaped};

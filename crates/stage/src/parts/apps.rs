@@ -8,9 +8,9 @@ use windtunnel_model::{
     AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::activity;
-use windtunnel_query::faults;
-use windtunnel_query::holding::Holding;
+use windtunnel_query::apps::activity;
+use windtunnel_query::apps::holding::Holding;
+use windtunnel_query::outages::faults;
 use windtunnel_text::count;
 
 use super::a11y;

@@ -9,9 +9,9 @@ use windtunnel_engine::world::bucket::{
 use windtunnel_engine::world::results::PublishOutcome;
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 use windtunnel_model::TextStyle;
-use windtunnel_query::bucket::{self, Loss, chunk_sequences};
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::{Stream, get};
+use windtunnel_query::stores::bucket::{self, Loss, chunk_sequences};
+use windtunnel_query::streams::stream_content::{Stream, get};
 
 use super::cell_text::CellWords;
 use super::context::StreamPlace;

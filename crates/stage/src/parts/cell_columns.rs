@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_model::{Rect, TextStyle};
-use windtunnel_query::stream_content::last_seq;
+use windtunnel_query::streams::stream_content::last_seq;
 
 use super::cell_ranges::{self, RANGE_WIDTH, numbers};
 use super::cell_row::{CELL_GAP, Piece, Room, Widths, fill, pieces, widen};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
-use windtunnel_query::stream_content::StoredMessage;
+use windtunnel_query::streams::stream_content::StoredMessage;
 use windtunnel_text::short;
 
 use super::{StageContext, divergence};

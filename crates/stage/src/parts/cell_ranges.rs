@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use windtunnel_engine::world::results::Count;
 use windtunnel_model::{Anchor, Label, Point, Rect, TextStyle, Tone};
-use windtunnel_query::stream_content::last_seq;
+use windtunnel_query::streams::stream_content::last_seq;
 use windtunnel_text::grouped;
 
 use super::cell_row::{CELL_GAP, Piece, range_text};

@@ -8,9 +8,9 @@ use windtunnel_model::{
     ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::flow::FlowState;
+use windtunnel_query::copies::flow::FlowState;
 use windtunnel_query::format::brief;
-use windtunnel_query::retry::Retry;
+use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::{count, list};
 
 use super::StageContext;

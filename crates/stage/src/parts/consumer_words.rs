@@ -5,8 +5,8 @@ use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
 use windtunnel_model::Tone;
-use windtunnel_query::bucket::Watcher;
 use windtunnel_query::names::served_stream_name;
+use windtunnel_query::stores::bucket::Watcher;
 use windtunnel_text::grouped;
 
 use super::context::StageContext;

@@ -13,7 +13,7 @@ use windtunnel_lesson::DrawOptions;
 use windtunnel_model::Tone;
 use windtunnel_model::tints::Tints;
 use windtunnel_query::Entity;
-use windtunnel_query::flow::Flow;
+use windtunnel_query::copies::flow::Flow;
 use windtunnel_query::names::Names;
 
 use super::token_row::TokenSize;

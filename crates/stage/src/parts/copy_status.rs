@@ -2,8 +2,8 @@
 
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
 use windtunnel_model::{Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::flow::Flow;
-use windtunnel_query::stream_content::get;
+use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::streams::stream_content::get;
 
 use super::context::StageContext;
 use crate::layout::labels::{centred, fit, fit_name, in_row};

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_model::{Countdown, Label, Stage, Timer, TimerKind};
-use windtunnel_query::activity::progress;
+use windtunnel_query::apps::activity::progress;
 
 /// The number of steps in which a bar changes with reduced motion.
 const REDUCED_MOTION_STEPS: f64 = 8.0;

@@ -3,8 +3,8 @@
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::Fault;
 use windtunnel_model::{Point, Tone};
-use windtunnel_query::faults::describe_faults;
 use windtunnel_query::names::Names;
+use windtunnel_query::outages::faults::describe_faults;
 
 use crate::layout::labels::plate;
 

@@ -2,9 +2,11 @@
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::Tone;
-use windtunnel_query::flow::{Flow, FlowState, lag, lag_while_waiting};
-use windtunnel_query::stream_content::{StoredMessage, Stream, last_seq, last_seq_with_log};
-use windtunnel_query::stream_move::Move;
+use windtunnel_query::copies::flow::{Flow, FlowState, lag, lag_while_waiting};
+use windtunnel_query::streams::stream_content::{
+    StoredMessage, Stream, last_seq, last_seq_with_log,
+};
+use windtunnel_query::streams::stream_move::Move;
 use windtunnel_text::grouped;
 
 use super::StageContext;

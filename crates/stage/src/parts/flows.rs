@@ -8,7 +8,7 @@ use windtunnel_model::{
     Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::flow::{Flow, FlowState};
+use windtunnel_query::copies::flow::{Flow, FlowState};
 use windtunnel_text::grouped;
 
 use super::context::StageContext;

@@ -3,7 +3,7 @@
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::Rect;
 use windtunnel_query::format::size;
-use windtunnel_query::stream_content;
+use windtunnel_query::streams::stream_content;
 use windtunnel_text::{count, grouped};
 
 /// The use of the limit that a stream is closest to.

@@ -10,8 +10,8 @@ use windtunnel_model::{
     Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
     Tone,
 };
-use windtunnel_query::bucket;
-use windtunnel_query::stream_content::Stream;
+use windtunnel_query::stores::bucket;
+use windtunnel_query::streams::stream_content::Stream;
 use windtunnel_text::escaped;
 
 use super::bucket_rows::Entry;

@@ -5,7 +5,7 @@ use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
 use windtunnel_model::{FlowLine, LinkKind, LinkLine, LinkState, Path, Point, Rect, Stage};
 use windtunnel_query::Entity;
 use windtunnel_query::format::link_properties;
-use windtunnel_query::retry::Retry;
+use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::count;
 
 use super::StageContext;

@@ -62,9 +62,9 @@ use std::sync::Arc;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_events::related::Related;
 use windtunnel_model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage};
-use windtunnel_query::flow::Flow;
+use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::focus::shown::Shown;
 use windtunnel_query::names::Names;
-use windtunnel_query::shown::Shown;
 
 use super::layout::labels::LabelPlacer;
 use super::layout::{Framing, Slots};

@@ -3,8 +3,8 @@
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::Object;
 use windtunnel_model::{Anchor, CardRow, CellKind, Rect, TextStyle, Tone};
-use windtunnel_query::bucket;
 use windtunnel_query::format::size;
+use windtunnel_query::stores::bucket;
 use windtunnel_text::{count, escaped, short};
 
 use super::bucket_rows::Entry;

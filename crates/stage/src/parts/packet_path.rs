@@ -16,7 +16,7 @@ use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{AppArrow, CopyPath, Path, Point, Rect, ServerHex, Stage, StreamRow};
 use windtunnel_query::Entity;
 use windtunnel_query::names::{Names, SentFrame};
-use windtunnel_query::stream_content;
+use windtunnel_query::streams::stream_content;
 
 /// The depth of the arc between two servers of a compact row.
 const ARC_DEPTH: f64 = 6.0;

@@ -5,8 +5,8 @@ use windtunnel_engine::client::Activity;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{ClusterPanel, Health, Point, TextStyle, Tone};
-use windtunnel_query::faults::faults_besides_state;
-use windtunnel_query::holding::Holding;
+use windtunnel_query::apps::holding::Holding;
+use windtunnel_query::outages::faults::faults_besides_state;
 use windtunnel_text::list;
 
 use super::app_words::has_no_result;

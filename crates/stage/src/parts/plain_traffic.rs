@@ -10,7 +10,7 @@ use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_model::Stage;
 use windtunnel_model::traffic_class::{Class, is_api, is_error};
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 use windtunnel_query::names::{Names, SentFrame};
 
 use super::elections::is_for_stream_in_rows;

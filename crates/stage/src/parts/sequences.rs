@@ -11,8 +11,8 @@ use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
 use windtunnel_engine::world::{ConsumerView, MessageStatus, Replica, StreamReader, StreamView};
 use windtunnel_model::Cell;
-use windtunnel_query::flow::{Flow, FlowState};
-use windtunnel_query::stream_content::{self, StoredMessage, Stream, last_seq};
+use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::streams::stream_content::{self, StoredMessage, Stream, last_seq};
 
 use super::bucket_rows::Contents;
 use super::cell_notes;

@@ -8,8 +8,8 @@ use windtunnel_engine::world::faults::WIN;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
 use windtunnel_model::{Label, Point, Rect, ServerHex, TextStyle, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::faults::faults_besides_state;
-use windtunnel_query::stream_content::{last_seq, last_seq_with_log, unsynced};
+use windtunnel_query::outages::faults::faults_besides_state;
+use windtunnel_query::streams::stream_content::{last_seq, last_seq_with_log, unsynced};
 use windtunnel_text::{count, grouped};
 
 use super::{StageContext, elections, stream_health};

@@ -4,7 +4,7 @@
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{Cell, CellKind, Rect, TextStyle, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::stream_content::{self, is_tombstone, last_seq, unsynced};
+use windtunnel_query::streams::stream_content::{self, is_tombstone, last_seq, unsynced};
 use windtunnel_text::count;
 
 use super::context::{StageContext, message_entity};

@@ -1,8 +1,8 @@
 //! A stream that is collapsed to a line: its newest cells, or its keys or objects, and its state.
 
 use windtunnel_model::{Anchor, Label, Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::flow::Flow;
-use windtunnel_query::partition::is_region_down;
+use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::outages::partition::is_region_down;
 use windtunnel_text::escaped;
 
 use super::bucket_rows::{Contents, Entry};

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::flow::Flow;
-use windtunnel_query::{files, stream_content};
+use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::stores::files;
+use windtunnel_query::streams::stream_content;
 
 use super::a11y;
 use super::bucket_rows::Contents;

@@ -7,7 +7,7 @@ use windtunnel_engine::nats::api::{Discard, Retention, Storage, StreamConfig};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{Anchor, Label, Pill, Point, Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::fence::are_fenced;
+use windtunnel_query::copies::fence::are_fenced;
 use windtunnel_query::format::brief;
 use windtunnel_text::count;
 

@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_model::{AppPill, ChipLook, Point, Rect, StreamRow, TextStyle, TimerLook, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::holding::Holding;
+use windtunnel_query::apps::holding::Holding;
 
 use super::context::StageContext;
 use super::places::AppPlace;

@@ -3,7 +3,7 @@
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::world::faults::CUT;
 use windtunnel_model::{CellKind, Tone};
-use windtunnel_query::flow::FlowState;
+use windtunnel_query::copies::flow::FlowState;
 
 use super::*;
 

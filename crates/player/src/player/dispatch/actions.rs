@@ -7,7 +7,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_lesson::Press;
 use windtunnel_menus::add_app::new_app;
 use windtunnel_query::Entity;
-use windtunnel_query::busy::busy_apps;
+use windtunnel_query::apps::busy::busy_apps;
 
 use crate::player::Player;
 use crate::player::console::StartedLine;

@@ -3,7 +3,7 @@
 
 use windtunnel_lesson::WaitReason;
 use windtunnel_model::Pace;
-use windtunnel_query::busy::is_busy;
+use windtunnel_query::apps::busy::is_busy;
 
 use crate::player::Player;
 use crate::player::command::LessonCommand;

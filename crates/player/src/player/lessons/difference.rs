@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{Fault, StreamView, World};
-use windtunnel_query::stream_content::state;
+use windtunnel_query::streams::stream_content::state;
 use windtunnel_text::{count, list};
 
 /// The most differences that are named.

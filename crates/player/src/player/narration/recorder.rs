@@ -11,8 +11,8 @@ use windtunnel_engine::world::{Event, Input, Note, World};
 use windtunnel_events::routine::{is_retry, is_routine};
 use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::{ShownNames, WaitReason};
-use windtunnel_query::busy::is_busy;
-use windtunnel_query::causes::causes;
+use windtunnel_query::apps::busy::is_busy;
+use windtunnel_query::events::causes::causes;
 use windtunnel_query::names::Names;
 
 use super::retries::untold_wait;

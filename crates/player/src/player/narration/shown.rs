@@ -8,8 +8,8 @@ use windtunnel_engine::world::{Input, Note, Role, SourcingView, StreamName, Worl
 use windtunnel_lesson::ShownNames;
 use windtunnel_model::Caption;
 use windtunnel_query::Entity;
+use windtunnel_query::focus::shown::Shown;
 use windtunnel_query::pending::{Awaited, Pending};
-use windtunnel_query::shown::Shown;
 
 use crate::player::timeline::Timeline;
 use crate::player::timeline::moments::{Moment, Reason};

@@ -10,7 +10,7 @@ use windtunnel_engine::client;
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Event, Note, World};
 use windtunnel_model::CaptionSpan;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 
 use crate::player::timeline::moments::{Moment, Reason};
 

@@ -8,8 +8,8 @@ use windtunnel_engine::kernel::{BranchId, EventKind, LoggedInput, Span};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::forecast::Forecast;
 use windtunnel_model::traffic_class::Class;
-use windtunnel_query::busy::is_busy;
-use windtunnel_query::causes::causes;
+use windtunnel_query::apps::busy::is_busy;
+use windtunnel_query::events::causes::causes;
 use windtunnel_query::names::Names;
 use windtunnel_query::pending::{Due, Pending, pending};
 

@@ -10,8 +10,8 @@ use windtunnel_engine::kernel::{EventId, Span};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{Count, Harm, HarmKind};
 use windtunnel_model::{Caption, CaptionSpan};
-use windtunnel_query::busy::is_busy;
-use windtunnel_query::shown::Shown;
+use windtunnel_query::apps::busy::is_busy;
+use windtunnel_query::focus::shown::Shown;
 
 use super::Playback;
 use crate::player::narration::feedback::HarmReading;

@@ -21,7 +21,7 @@ use windtunnel_engine::world::{Input, Note, World};
 use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::controls::Values;
 use windtunnel_lesson::{Lesson, Playthrough, Press};
-use windtunnel_query::busy::is_busy;
+use windtunnel_query::apps::busy::is_busy;
 
 use crate::player::lessons::LessonRunner;
 use crate::player::narration::feedback::Feedback;

@@ -2,7 +2,7 @@
 
 use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::BranchId;
-use windtunnel_query::calls::is_lookup;
+use windtunnel_query::apps::calls::is_lookup;
 
 use crate::player::lessons::ActiveLesson;
 use crate::player::timeline::{Cursor, Timeline};

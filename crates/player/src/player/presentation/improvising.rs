@@ -4,7 +4,7 @@
 use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::{Input, World};
-use windtunnel_query::calls::only_reads;
+use windtunnel_query::apps::calls::only_reads;
 use windtunnel_text::count;
 use windtunnel_what_if::{CHANGES, Change, Run, Survey};
 

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_query::retry::long_waits;
+use windtunnel_query::outages::retry::long_waits;
 
 use super::Runner;
 use super::modes::Mode;

@@ -14,7 +14,7 @@ use windtunnel_lesson::place::Place;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_model::Busy;
-use windtunnel_query::files;
+use windtunnel_query::stores::files;
 
 use super::replay::{Replay, Status};
 use crate::player::command::LessonCommand;

@@ -3,7 +3,7 @@
 use windtunnel_engine::kernel::LinkSpec;
 use windtunnel_engine::world::{ClientSpec, Role, Topology};
 use windtunnel_events::wire;
-use windtunnel_query::flow::{Flow, FlowState};
+use windtunnel_query::copies::flow::{Flow, FlowState};
 use windtunnel_query::names::Names;
 
 use super::*;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_query::busy::is_busy;
+use windtunnel_query::apps::busy::is_busy;
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;

@@ -4,7 +4,7 @@ use windtunnel_lesson::controls::{ControlState, Values};
 use windtunnel_lesson::course::{self, Topic};
 use windtunnel_lesson::playground::{self, Published};
 use windtunnel_model::controls::ControlsView;
-use windtunnel_query::last_call::Answer;
+use windtunnel_query::apps::last_call::Answer;
 
 use super::legibility::illegible;
 use super::*;

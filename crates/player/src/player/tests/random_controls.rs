@@ -6,7 +6,7 @@ use windtunnel_engine::{client, world};
 use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_query::last_call::Answer;
+use windtunnel_query::apps::last_call::Answer;
 
 use super::*;
 

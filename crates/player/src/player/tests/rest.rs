@@ -10,7 +10,7 @@ use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
 use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_query::busy::is_busy;
+use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::pending::{Awaited, Due, Pending};
 
 use super::random_controls::Visitor;

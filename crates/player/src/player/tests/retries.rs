@@ -5,8 +5,8 @@ use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, PAUSE};
 use windtunnel_engine::world::{Event, Note, SourcingView, Topology};
 use windtunnel_model::Tone;
-use windtunnel_query::flow::{Flow, FlowState};
-use windtunnel_query::retry::Retry;
+use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::outages::retry::Retry;
 use windtunnel_stage::layout::Slots;
 use windtunnel_stage::parts::{Attention, build};
 

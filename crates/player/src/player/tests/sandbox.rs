@@ -3,7 +3,7 @@
 use windtunnel_engine::kernel::{BranchId, EventId, EventKind, ProcState};
 use windtunnel_model::{ArrowState, Section};
 use windtunnel_panels::inspect::{DEFAULT_ROWS, inspect};
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 
 use super::*;
 

@@ -9,7 +9,7 @@ use windtunnel_engine::world::results::TrackedMessage;
 use windtunnel_model::{CaptionSpan, Following};
 use windtunnel_panels::journey::{Journey, MessageKey};
 use windtunnel_query::Entity;
-use windtunnel_query::causes::root;
+use windtunnel_query::events::causes::root;
 use windtunnel_query::names::Names;
 
 use super::moments::{Moment, Moments};

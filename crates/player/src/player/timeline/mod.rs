@@ -24,7 +24,7 @@ use windtunnel_events::step_index::{Hop, StepIndex};
 use windtunnel_lesson::chart::Chart;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_query::Entity;
-use windtunnel_query::in_use::in_use;
+use windtunnel_query::focus::in_use::in_use;
 use windtunnel_stage::parts::motion::Flight;
 
 use moments::Moments;

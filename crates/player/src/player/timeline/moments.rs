@@ -5,7 +5,7 @@ use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind, Topic};
 use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
 use windtunnel_engine::world::Event;
 use windtunnel_events::step_index::Hop;
-use windtunnel_query::causes::causes;
+use windtunnel_query::events::causes::causes;
 use windtunnel_query::names::Names;
 
 /// The least latency of a link whose crossing is shown although it has no caption.

@@ -12,11 +12,11 @@ use windtunnel_engine::world::{Input, Role};
 use windtunnel_lesson::{ShownNames, WaitReason};
 use windtunnel_model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_panels::journey::MessageKey;
-use windtunnel_query::busy::is_busy;
+use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::diagnosis;
 use windtunnel_query::format::{brief, clock};
+use windtunnel_query::outages::retry::long_waits;
 use windtunnel_query::pending::{Awaited, Due};
-use windtunnel_query::retry::long_waits;
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};

@@ -7,7 +7,7 @@ use windtunnel_lesson::PressError;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
 use windtunnel_model::controls::{ControlsView, PlaygroundView};
 use windtunnel_panels::lesson_panel;
-use windtunnel_query::last_call::{Answer, last_call};
+use windtunnel_query::apps::last_call::{Answer, last_call};
 
 use super::ViewState;
 use super::cache::WorldKey;

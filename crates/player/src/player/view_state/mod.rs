@@ -30,10 +30,10 @@ use windtunnel_model::{
 use windtunnel_panels::diagram::lanes::Folds;
 use windtunnel_panels::inspect::DEFAULT_ROWS;
 use windtunnel_query::Entity;
-use windtunnel_query::busy::is_busy;
+use windtunnel_query::apps::busy::is_busy;
+use windtunnel_query::copies::promotion::successor;
+use windtunnel_query::events::told_message::told_message;
 use windtunnel_query::names::Names;
-use windtunnel_query::promotion::successor;
-use windtunnel_query::told_message::told_message;
 use windtunnel_stage::layout::{Layout, Slots, Unfolding};
 use windtunnel_stage::parts::{countdowns, motion};
 

@@ -8,8 +8,8 @@ use windtunnel_lesson::ShownNames;
 use windtunnel_model::{Caption, LayoutHints, Stage};
 use windtunnel_panels::journey::{MessageKey, copies};
 use windtunnel_query::Entity;
+use windtunnel_query::events::told_message::told_message;
 use windtunnel_query::names::Names;
-use windtunnel_query::told_message::told_message;
 use windtunnel_stage::layout::{Slots, Unfolding};
 use windtunnel_stage::parts::{self, Attention};
 

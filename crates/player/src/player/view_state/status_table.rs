@@ -6,8 +6,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::BranchId;
 use windtunnel_lesson::ItemId;
 use windtunnel_lesson::status_table::StatusTable;
-use windtunnel_query::availability;
-use windtunnel_query::availability::StatusTableView;
+use windtunnel_query::outages::availability;
+use windtunnel_query::outages::availability::StatusTableView;
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};

@@ -12,8 +12,8 @@ use windtunnel_captions::{MIN_SHOWN_WEIGHT, StoryKind};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_model::{Busy, ViewModel};
-use windtunnel_query::busy::is_busy;
-use windtunnel_query::calls::only_reads;
+use windtunnel_query::apps::busy::is_busy;
+use windtunnel_query::apps::calls::only_reads;
 use windtunnel_query::pending::{Due, MAX_SHORT_WAIT};
 use windtunnel_text::count;
 

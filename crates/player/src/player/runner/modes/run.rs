@@ -7,7 +7,7 @@ use windtunnel_engine::world::World;
 use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::condition::{Condition, Context, Query};
 use windtunnel_model::Busy;
-use windtunnel_query::files;
+use windtunnel_query::stores::files;
 
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Timeline};

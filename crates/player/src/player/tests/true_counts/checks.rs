@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::flow::{Flow, FlowState};
+use windtunnel_query::copies::flow::{Flow, FlowState};
 
 use super::publishes::{Knowledge, MessageId};
 use super::recount::{Place, Recount};

@@ -14,7 +14,7 @@ use windtunnel_console::console_for;
 use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
 use windtunnel_lesson::playground::{self, Published};
-use windtunnel_query::flow::{Flow, FlowState};
+use windtunnel_query::copies::flow::{Flow, FlowState};
 
 use super::past::choose;
 use super::random_controls::Visitor;

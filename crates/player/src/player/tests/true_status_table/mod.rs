@@ -13,10 +13,10 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::Rng;
 use windtunnel_engine::nats::api::{Discard, StreamConfig};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusTable};
-use windtunnel_query::availability::Availability::{
+use windtunnel_query::outages::availability::Availability::{
     Election, Fails, Reconnect, Stale, Unstable, Works,
 };
-use windtunnel_query::availability::{Availability, evaluate, state_digest};
+use windtunnel_query::outages::availability::{Availability, evaluate, state_digest};
 
 use super::*;
 use real_calls::{Series, request, stream_of, succeeds};

@@ -11,9 +11,9 @@ use windtunnel_engine::world::Event;
 use windtunnel_engine::world::bucket::{Bucket, SubjectKind};
 use windtunnel_engine::world::results::Past;
 
-use crate::causes::causes;
+use crate::events::causes::causes;
+use crate::events::notes::server_note;
 use crate::names::Names;
-use crate::notes::server_note;
 
 /// The number of last events in which refused updates are looked for.
 const MAX_EVENTS_SEARCHED: u64 = 600;

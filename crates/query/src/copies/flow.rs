@@ -10,10 +10,10 @@ use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 use windtunnel_text::grouped;
 
 use super::promotion::{Promoted, origin_of};
-use super::retry::Retry;
-use super::stream_content::{self, StoredMessage};
 use crate::Entity;
-use crate::stream_content::Stream;
+use crate::outages::retry::Retry;
+use crate::streams::stream_content::Stream;
+use crate::streams::stream_content::{self, StoredMessage};
 
 /// The number of newest messages that are compared with the origin's.
 const MAX_COMPARED: usize = 1_000;

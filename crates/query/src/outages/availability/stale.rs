@@ -7,7 +7,7 @@ use windtunnel_engine::server::HostedStream;
 use windtunnel_engine::world::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{SourcingView, StreamView, World};
 
-use crate::promotion::wanted_after;
+use crate::copies::promotion::wanted_after;
 
 /// Returns whether a stream is a stale copy. `sourcings` are all those of the world.
 pub(super) fn is_stale(

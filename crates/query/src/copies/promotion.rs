@@ -12,7 +12,7 @@ use windtunnel_engine::world::results::TrackedMessage;
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 
 use super::fence::is_fenced;
-use super::stream_content::Stream;
+use crate::streams::stream_content::Stream;
 
 /// The number of messages on each side whose IDs are compared.
 const MAX_COMPARED: usize = 1_000;

@@ -16,7 +16,7 @@ use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::{ObjectStore, SubjectKind};
 use windtunnel_text::escaped;
 
-use super::bucket::chunk_sequences;
+use crate::stores::bucket::chunk_sequences;
 
 /// The number of characters that are read of a value.
 const MAX_VALUE_CHARS: usize = 40;

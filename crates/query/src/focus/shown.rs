@@ -6,8 +6,8 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, World};
 
-use super::app_streams::Uses;
 use crate::Entity;
+use crate::apps::app_streams::Uses;
 use crate::names::Names;
 
 /// Some streams and apps, together with the apps that use those streams.

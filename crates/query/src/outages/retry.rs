@@ -9,8 +9,8 @@ use windtunnel_engine::server::{Frame, LeafOp, Uplink};
 use windtunnel_engine::world::MAX_NORMAL_SILENCE;
 use windtunnel_engine::world::{ClusterId, NodeTimer, Outage, SourcingView, StreamView, World};
 
-use super::causes::causes;
 use super::partition::is_region_down;
+use crate::events::causes::causes;
 use crate::format::time_left;
 
 /// The shortest wait that is worth a caption, or a skip.

@@ -1,0 +1,4 @@
+//! The things that stay in the picture when the stage does not show the whole world.
+
+pub mod in_use;
+pub mod shown;
