@@ -76,7 +76,7 @@ for (const [title, sample] of samples) {
   for (const [language, { codeOf, waiting }] of Object.entries(LANGUAGES)) {
     test(`${language}: ${title} (${sample.at})`, async () => {
       await runToEnd("python", `sample = json.loads(${JSON.stringify(JSON.stringify(sample))})${PREPARE}`);
-      const [, file] = sample.shows.match(/^Object .*name: "(.*?)"/) ?? [];
+      const file = sample.shows.kind === "Object" && sample.shows.name;
       if (file) await simulation.command({ do: "file", name: file, text: "small" });
       await (waiting.includes(title) ? runAndStop : runToEnd)(language, codeOf(sample));
     });

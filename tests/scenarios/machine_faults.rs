@@ -3,6 +3,7 @@
 
 use crate::cluster::{Cluster, R3, api, one_cluster};
 use windtunnel_engine::client::{Answer, Call};
+use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventKind, ProcState, Span};
 use windtunnel_engine::server;
 use windtunnel_engine::world::faults::{CLOCK, PAUSE, STOP};
@@ -210,7 +211,9 @@ fn what_waits_for_a_disk_is_written_together_and_in_order() {
     cluster.run_for(Span::secs(2));
     assert_eq!(cluster.last_seqs("S"), [11, 11, 11]);
     let refused = cluster.count_events(|kind| match kind {
-        EventKind::Sent { frame, .. } => format!("{frame:?}").contains("success: false"),
+        EventKind::Sent { frame: server::Frame::Route(server::RouteOp::Raft(sent)), .. } => {
+            matches!(sent.message, raft::Message::AppendResponse { success: false, .. })
+        }
         _ => false,
     });
     assert_eq!(refused, 0, "no follower was told of an entry before it got it");

@@ -57,7 +57,7 @@ impl Programs {
                 Part::Code(shown) => {
                     for sample in shown {
                         let code = samples::code(sample, world, at_step_start);
-                        self.push(&location, format!("{sample:?}"), code, world, at_step_start);
+                        self.push(&location, json!(sample), code, world, at_step_start);
                     }
                 }
                 _ => {}
@@ -66,7 +66,8 @@ impl Programs {
                 && let Some(code) = samples::latest(world)
                 && !self.codes.contains(&code)
             {
-                self.push(&location, "Call".to_owned(), Some(code), world, before_command);
+                let shows = json!({ "kind": "Call" });
+                self.push(&location, shows, Some(code), world, before_command);
             }
             before_command = Some(world);
         }
@@ -76,7 +77,7 @@ impl Programs {
     fn push(
         &mut self,
         at: &str,
-        shows: String,
+        shows: Value,
         code: Option<Code>,
         world: &World,
         before: Option<&World>,

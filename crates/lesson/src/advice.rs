@@ -7,6 +7,7 @@ use windtunnel_samples::Language;
 use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
 use super::error::Diagnostic;
 use super::guessing;
+use super::mentions::{self, shown_prose};
 use super::model::{Goal, Lesson, LessonAction, Part};
 
 use super::play::Playthrough;
@@ -22,15 +23,17 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
         warnings.push(Diagnostic::new(1, why));
     }
-    let mut seen =
-        SeenText::new(&[format!("{:?}", lesson.topology), actions_as_text(&lesson.setup)]);
+    let mut seen = SeenText::new(&[
+        mentions::in_data(&lesson.topology).join("\n"),
+        actions_as_text(&lesson.setup),
+    ]);
     let mut had_task = false;
     for step in &lesson.steps {
         let mut had_task_in_step = false;
         seen.read(&step.title);
         for item in &step.items {
             let at_item = |what: String| Diagnostic::new(item.line, what);
-            for words in texts(&item.part) {
+            for words in shown_prose(&item.part) {
                 warnings.extend(long_words(words).map(too_wide_warning).map(at_item));
             }
             warnings.extend(relative_link(&item.part).map(at_item));
@@ -76,7 +79,7 @@ pub fn for_samples(play: &Playthrough) -> Vec<Diagnostic> {
 
 /// Warns about a link that works only where the lesson has an address.
 fn relative_link(part: &Part) -> Option<String> {
-    texts(part).into_iter().flatten().find_map(|words| match &words.target {
+    shown_prose(part).into_iter().flatten().find_map(|words| match &words.target {
         Some(Target::Relative(path)) => Some(format!(
             "{path} is relative to the lesson's file. In this preview, in a link and in a package, there \
              is no file; for those, write https://…"
@@ -210,7 +213,7 @@ impl SeenText {
     }
 
     fn read_part(&mut self, part: &Part) {
-        for words in texts(part) {
+        for words in shown_prose(part) {
             self.read(&prose::plain(words));
         }
         if let Part::Do(actions) = part {
@@ -230,29 +233,9 @@ impl SeenText {
     }
 }
 
-/// Returns the debug output of actions, in which names can be searched for.
+/// Returns the texts of actions as lines, in which names can be searched for.
 fn actions_as_text(actions: &[LessonAction]) -> String {
-    actions.iter().map(|action| format!("{:?}\n", action.kind)).collect()
-}
-
-/// Returns the text that a part shows at first; a hint is shown only on request.
-pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
-    match part {
-        Part::Prose(block) => block.texts(),
-        Part::Ask(ask) => {
-            let choices = ask.choices.iter().map(|choice| choice.label.as_slice());
-            std::iter::once(ask.question.as_slice()).chain(choices).collect()
-        }
-        Part::Goal(goal) => vec![&goal.task],
-        Part::Do(_)
-        | Part::Until(_)
-        | Part::Check(_)
-        | Part::Code(_)
-        | Part::Controls(_)
-        | Part::Captions(_)
-        | Part::Chart(_)
-        | Part::Status(_) => Vec::new(),
-    }
+    actions.iter().flat_map(mentions::in_action).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns the words that do not fit on a line and cannot be broken.

@@ -3,8 +3,8 @@
 
 use windtunnel_engine::world::World;
 
-use super::advice;
 use super::condition::facts;
+use super::mentions;
 use super::model::{Item, ItemId, Part};
 use super::play::{LessonEvent, LogEntry, Playthrough};
 use super::prose::StyledText;
@@ -61,7 +61,7 @@ fn reads_the_same(item: &Item, author: &World, other: &World) -> bool {
         Part::Goal(goal) => vec![&goal.task, goal.hint.as_deref().unwrap_or_default()],
         // A wrong choice need not be true in any world.
         Part::Ask(ask) => vec![&ask.question, &ask.expected_choice().label],
-        part => advice::texts(part),
+        part => mentions::shown_prose(part),
     };
     let words: Vec<_> = texts.into_iter().flatten().flat_map(|it| value_words(&it.text)).collect();
     if words.is_empty() {

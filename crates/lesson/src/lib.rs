@@ -52,6 +52,7 @@ mod kv_status;
 #[cfg(test)]
 mod last_call_tests;
 pub mod limits;
+mod mentions;
 pub mod model;
 pub mod page;
 mod parse;

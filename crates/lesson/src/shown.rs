@@ -29,6 +29,11 @@ impl ShownNames {
         Ok(Self { line, names })
     }
 
+    /// Returns the names as the author wrote them.
+    pub(crate) fn names(&self) -> &[String] {
+        &self.names
+    }
+
     /// Returns the named streams, and all that copy from them, directly or through others.
     pub fn streams(&self, world: &World) -> Vec<StreamName> {
         let is_named =

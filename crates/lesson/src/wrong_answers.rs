@@ -6,6 +6,7 @@ use windtunnel_engine::world::{Role, StreamView, World};
 
 use super::attempt::{Attempt, OpenTask};
 use super::condition::Selector;
+use super::mentions;
 use super::parse::action;
 
 /// The answer that does nothing.
@@ -28,8 +29,9 @@ fn wrong_answers(task: &OpenTask<'_>) -> Vec<String> {
     let mut lines = vec![WAIT.to_owned(), "fault heal all".to_owned()];
     let mut streams = world.streams();
     if streams.len() > MAX_STREAMS_TRIED {
-        let step = format!("{:?}", task.play.lesson().steps.get(task.play.step()));
-        let words = || step.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
+        let step = task.play.lesson().steps.get(task.play.step());
+        let text = step.map(mentions::in_step).unwrap_or_default().join("\n");
+        let words = || text.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
         streams.retain(|view| words().any(|word| word == bucket_or_name(view)));
     }
     for view in &streams {

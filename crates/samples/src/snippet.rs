@@ -1,11 +1,12 @@
 //! The calls that can be shown as code for a part of a world. Lessons name them in their `code` blocks, the
 //! inspector chooses them for the selected thing.
 
+use serde::Serialize;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{AmbiguousName, World};
 
 /// A worker's answer to a message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub enum WorkAnswer {
     /// The work is done.
     Ack,
@@ -30,7 +31,8 @@ impl WorkAnswer {
 }
 
 /// A call to show as code, with the real names and values of the world.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(tag = "kind")]
 pub enum Snippet {
     /// The creation of a stream, as it is configured now.
     Stream {
@@ -167,7 +169,7 @@ impl Snippet {
 }
 
 /// An operation on a bucket.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub enum KeyCall {
     /// Puts the current value.
     Put,
@@ -207,7 +209,7 @@ impl KeyCall {
 }
 
 /// An operation on an object store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub enum ObjectCall {
     /// Puts a file of that name.
     Put,

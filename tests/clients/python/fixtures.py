@@ -343,10 +343,12 @@ class Target(NamedTuple):
 
 
 def parse(shows):
-    """`Stream { cluster: "us-east", name: "TASKS" }` into its kind and its fields."""
-    fields = dict(re.findall(r'(\w+): "([^"]*)"', shows))
-    fields.update(re.findall(r"(answer|call): (\w+)", shows))
-    return Target(shows.split(" ")[0], fields)
+    """Splits `{"kind": "Stream", "name": "TASKS"}` into its kind and its other fields.
+
+    Of a variant with a value, such as `{"GetRevision": 2}`, only the name is kept.
+    """
+    fields = {name: next(iter(value)) if isinstance(value, dict) else value for name, value in shows.items()}
+    return Target(fields.pop("kind"), fields)
 
 
 async def answer(msg):

@@ -23,7 +23,7 @@ fn a_command_beyond_a_limit_fails() {
         session.run(&mut world, Span::secs(1));
         let output = session.render(session.entries().last().unwrap(), &world);
         assert_eq!(output.state, CommandState::Failed, "{line:.30}");
-        let answer = format!("{:?}", output.lines);
+        let answer = Vec::from_iter(output.lines.iter().map(|line| line.text.as_str())).join("\n");
         assert!(answer.contains(limit), "{limit:?} is not in {answer:.300}");
     }
 }

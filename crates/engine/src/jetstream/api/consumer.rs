@@ -106,30 +106,28 @@ mod tests {
     use super::super::Endpoint;
     use super::*;
 
-    fn call(rest: &str) -> Option<(String, String)> {
-        match Endpoint::parse(&format!("$JS.API.CONSUMER.{rest}"))? {
-            Endpoint::Consumer { stream, call } => Some((stream.to_owned(), format!("{call:?}"))),
-            _ => None,
-        }
-    }
-
     #[test]
     fn consumer_subjects_are_parsed_into_calls() {
-        let create = |name, filter| {
-            Some(("S".to_owned(), format!("{:?}", ConsumerCall::Create { name, filter })))
-        };
-        assert_eq!(call("CREATE.S"), create(None, None));
-        assert_eq!(call("CREATE.S.c"), create(Some("c"), None));
-        assert_eq!(call("CREATE.S.c.a.*.>"), create(Some("c"), Some("a.*.>")));
-        let durable = Some(("S".to_owned(), r#"CreateDurable("c")"#.to_owned()));
-        assert_eq!(call("DURABLE.CREATE.S.c"), durable);
-        assert_eq!(call("DURABLE.CREATE.S.c.d"), None);
-        let evacuate = Some(("S".to_owned(), r#"PeerEvacuate("c")"#.to_owned()));
-        assert_eq!(call("PEER.EVACUATE.S.c"), evacuate);
-        assert_eq!(call("PEER.REMOVE.S"), None);
-        assert_eq!(call("INFO.S"), None);
-        // These two are not API endpoints, but subscriptions of the consumer's leader.
-        assert_eq!(call("RESET.S.c"), None);
-        assert_eq!(call("MSG.NEXT.S.c"), None);
+        let create = |name, filter| Some(ConsumerCall::Create { name, filter });
+        for (rest, expected) in [
+            ("CREATE.S", create(None, None)),
+            ("CREATE.S.c", create(Some("c"), None)),
+            ("CREATE.S.c.a.*.>", create(Some("c"), Some("a.*.>"))),
+            ("DURABLE.CREATE.S.c", Some(ConsumerCall::CreateDurable("c"))),
+            ("DURABLE.CREATE.S.c.d", None),
+            ("PEER.EVACUATE.S.c", Some(ConsumerCall::PeerEvacuate("c"))),
+            ("PEER.REMOVE.S", None),
+            ("INFO.S", None),
+            // These two are not API endpoints, but subscriptions of the consumer's leader.
+            ("RESET.S.c", None),
+            ("MSG.NEXT.S.c", None),
+        ] {
+            let subject = format!("$JS.API.CONSUMER.{rest}");
+            let parsed = match Endpoint::parse(&subject) {
+                Some(Endpoint::Consumer { stream, call }) => Some((stream, call)),
+                _ => None,
+            };
+            assert_eq!(parsed, expected.map(|call| ("S", call)), "{rest}");
+        }
     }
 }

@@ -133,7 +133,8 @@ fn older_messages_are_only_counted() {
         &format!("pub s x --count {total}"),
     ]);
     let stream = stream_in(US, "S");
-    let status = format!("{:?}", status_lines(&world, &stream, None));
+    let status = status_lines(&world, &stream, None).into_iter().map(|line| line.text);
+    let status = status.collect::<Vec<_>>().join("\n");
     assert!(status.contains("1,005 messages (5 too old to check, 1,000 waiting)."), "{status}");
 }
 

@@ -51,7 +51,7 @@ fn a_revision_stands_below_its_message_in_the_colour_of_its_key_and_the_watcher_
             let message = bucket.cells.iter().find(|cell| cell.seq == revision.seq).unwrap();
             assert_eq!((revision.rect.x, revision.tone), (message.rect.x, message.tone));
         }
-        assert!(tones.insert(format!("{:?}", row.cells[0].tone)), "each key has its own colour");
+        assert!(tones.insert(row.cells[0].tone), "each key has its own colour");
     }
     let solid: Vec<u64> = bucket.all_cells().filter(|it| it.is_lit).map(|it| it.seq).collect();
     assert_eq!(solid, [4, 4]);

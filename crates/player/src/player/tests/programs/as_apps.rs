@@ -106,8 +106,9 @@ fn the_console_knows_a_program() {
         ("nats pub a b --as python-2", "there is no client"),
     ] {
         page.enter(line);
-        let output = format!("{:?}", page.player.playback.console_output().last().unwrap().1);
-        assert!(output.contains(answer), "{output}");
+        let outputs = page.player.playback.console_output();
+        let lines = &outputs.last().unwrap().1.lines;
+        assert!(lines.iter().any(|line| line.text.contains(answer)), "{lines:?}");
     }
 }
 
