@@ -25,7 +25,7 @@ use crate::widgets::popover::Popover;
 use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::{phrase, replaced};
 
-/// The header of sandbox, lesson, presentation and embed.
+/// The header of playground, lesson, presentation and embed.
 #[component]
 pub(crate) fn Header(
     /// True if the page is embedded: then its host decides what is shown.

@@ -1,4 +1,5 @@
-//! The pages: the start page, the workspace of sandbox and lessons, and the shell that chooses between them.
+//! The pages: the start page, the workspace of playgrounds and lessons, and the shell that chooses between
+//! them.
 
 pub(crate) mod drawer;
 mod failure;

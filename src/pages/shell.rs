@@ -123,7 +123,7 @@ fn WithWorld(
     view! { <Page options theme panels/> }.into_any()
 }
 
-/// A lesson or the sandbox.
+/// A lesson or a playground.
 #[component]
 fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();

@@ -1,4 +1,4 @@
-//! The one layout of sandbox, lesson, presentation and embed: stage, caption, playback bar and drawer, one
+//! The one layout of playground, lesson, presentation and embed: stage, caption, playback bar and drawer, one
 //! below the other. A lesson or a playground adds its column; a presentation adds its slide in the place of
 //! the caption.
 

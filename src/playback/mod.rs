@@ -1,4 +1,4 @@
-//! The caption and the playback bar, which are below the stage in sandbox, lesson, presentation and embed.
+//! The caption and the playback bar, which are below the stage in playground, lesson, presentation and embed.
 
 mod bar;
 mod caption;

@@ -270,7 +270,7 @@ test("each tab keeps its world through other tabs and a reload, until Reset", as
   });
 });
 
-test("a playground is the sandbox: inspector, what-if and talk keep its controls", { tag: "@full" }, async ({
+test("the inspector, a what-if and a talk all keep the controls of a playground", { tag: "@full" }, async ({
   page,
 }) => {
   await open(page, "playground-key-value.html");

@@ -52,7 +52,7 @@ pub(super) fn LessonColumn(
     // opened it. On a phone, the learner opens each tab.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     Effect::new(move |before: Option<Option<(usize, NeededPanels)>>| {
-        // What is loading may turn out to be a sandbox, whose drawer is not this column's to close.
+        // What is loading may turn out to be no lesson, and then this column must not close the drawer.
         let (step, needed) = current.get()?;
         let before = before.flatten();
         let is_new_step = before.is_some_and(|(before, _)| before != step);

@@ -116,7 +116,7 @@ impl Loader {
             return true;
         }
         let Some(lesson) = lesson.filter(|lesson| !lesson.is_playground) else {
-            // A sandbox starts fresh, unless the tab has the only copy of the work.
+            // A playground or a world starts fresh, unless the tab has the only copy of the work.
             return work.has_changes;
         };
         if self.is_new_presentation() || lesson.file.starts_with(TALK_FOLDER) {
@@ -153,7 +153,7 @@ impl Loader {
     fn put_on_stage(self, target: &Target, loaded: Loaded) {
         let Loaded { opened, third_party, slot, label, work } = loaded;
         let player = self.player;
-        let is_sandbox = opened.player.playback().playthrough().is_none();
+        let is_free_play = opened.player.playback().playthrough().is_none();
         let session = Session::new(slot, label, work.as_ref(), opened.is_complete);
         self.replace_player(opened);
         self.failure.set(None);
@@ -182,7 +182,7 @@ impl Loader {
         if let Some(work) = &work {
             let text = work.comparison.as_ref();
             comparison = text.and_then(|text| SavedRun::decode_within(text, Limits::SAVED).ok());
-            if is_sandbox && !matches!(target.start, Start::Switch) {
+            if is_free_play && !matches!(target.start, Start::Switch) {
                 self.panels.restore(work.panels);
                 player.select(work.selection.as_deref().and_then(Entity::from_id));
             }

@@ -12,8 +12,13 @@ use windtunnel_engine::world::{History, Input, World};
 use windtunnel_testing::in_repository;
 use windtunnel_what_if::{Repeat, Script};
 
-/// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
+/// Returns the world that a link shows.
 pub(super) fn open(link: &SavedRun) -> World {
+    replay(link).cursor().clone()
+}
+
+/// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
+fn replay(link: &SavedRun) -> History {
     let mut history = History::new(World::new(link.topology().unwrap()).unwrap(), 500);
     for logged in link.inputs() {
         while history.cursor().position() < logged.position && history.forward() {}
@@ -21,7 +26,7 @@ pub(super) fn open(link: &SavedRun) -> World {
         history.apply_input(logged.input);
     }
     while history.cursor().position() < link.position && history.forward() {}
-    history.cursor().clone()
+    history
 }
 
 /// Returns the visible state: the faults, the processes' states, and the content and leader of each stream.
@@ -82,13 +87,10 @@ fn a_what_if_without_a_change_repeats_a_recorded_link_exactly() {
         let link = SavedRun::decode(text).unwrap();
         let script = Arc::new(Script::from_run(link.run().unwrap()).unwrap());
         let repeated = Repeat::run_to_end(Arc::clone(&script), None).unwrap();
-        // The times of the inputs are not compared: a link made by an earlier engine can name a time that has
-        // already passed at the input's position.
-        let [repeated_inputs, original_inputs] = [&repeated.run, &script.run].map(|run| {
-            run.inputs.iter().map(|logged| (logged.position, &logged.input)).collect::<Vec<_>>()
-        });
-        assert_eq!(repeated_inputs, original_inputs, "{text}");
-        assert_eq!(repeated.world.digest(), open(&link).digest(), "{text}");
+        // The link itself can name a time that has already passed at the input's position.
+        let opened = replay(&link);
+        assert_eq!(repeated.run.inputs, opened.branches()[0].inputs, "{text}");
+        assert_eq!(repeated.world.digest(), opened.cursor().digest(), "{text}");
         assert_eq!(repeated.remarks, [], "{text}");
     }
 }

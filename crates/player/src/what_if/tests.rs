@@ -20,7 +20,7 @@ impl Page {
 
     /// Returns a page on which an order was published, and the leader was killed.
     fn after_a_kill() -> Self {
-        let mut page = Self::sandbox();
+        let mut page = Self::with_one_order();
         page.play(PlayerCommand::Publish(page.player.world().process("checkout").unwrap()));
         page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
         page
@@ -49,7 +49,7 @@ impl Page {
 
 #[test]
 fn there_is_nothing_to_repeat_before_something_has_happened() {
-    let page = Page::sandbox();
+    let page = Page::with_one_order();
     let WhatIfMenu { rows, refusal, .. } = page.what_if.menu(&page.player);
     assert!(rows.is_empty() && refusal.is_some());
 }
@@ -143,7 +143,7 @@ fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
 
 #[test]
 fn a_publisher_that_was_stopped_to_settle_a_run_goes_on_after_the_comparison() {
-    let mut page = Page::sandbox();
+    let mut page = Page::with_one_order();
     page.play(PlayerCommand::SetReducedMotion(true));
     let behaviour = Behaviour::Publisher(Box::default());
     let input = Input::SetBehaviour { client: "checkout".to_owned(), behaviour };

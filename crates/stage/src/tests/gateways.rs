@@ -5,7 +5,7 @@ use windtunnel_testing::worlds;
 
 use super::*;
 
-/// The stage of the sandbox, of a lesson, of an embed, and of a phone.
+/// The stage of a playground, of a lesson, of an embed, and of a phone.
 const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];
 
 /// Returns a super-cluster with one server and a console in each of these clusters.

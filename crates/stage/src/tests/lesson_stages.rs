@@ -12,7 +12,7 @@ use super::*;
 use crate::layout::{Slots, Unfolding};
 use crate::parts::{Attention, build};
 
-/// The stage of the sandbox, of a lesson, and of a phone.
+/// The stage of a playground, of a lesson, and of a phone.
 const SIZES: [(f64, f64); 3] = [(1280.0, 480.0), (860.0, 520.0), (358.0, 236.0)];
 
 fn slots(world: &World) -> Slots {

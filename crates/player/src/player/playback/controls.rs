@@ -1,5 +1,5 @@
 //! The controls that are in view, the user's choices among them, and the author's captions. A playground is
-//! the sandbox with a block of controls; a step of a lesson can have controls too.
+//! a world with a block of controls; a step of a lesson can have controls too.
 
 use std::sync::Arc;
 

@@ -94,7 +94,7 @@ impl Playback {
         } else if self.timeline.is_on_presentation() {
             Content::Presentation
         } else {
-            Content::Sandbox
+            Content::FreePlay
         };
         Policy::new(Situation {
             content,

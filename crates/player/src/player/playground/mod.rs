@@ -1,4 +1,4 @@
-//! The state that a playground adds to a sandbox. `Presses` owns the uses of controls that are under way,
+//! The state that a playground adds to a world. `Presses` owns the uses of controls that are under way,
 //! `AuthorCaptions` the author's caption that is shown, and `FreshStart` the settings that outlive the
 //! restart of a figure.
 //!

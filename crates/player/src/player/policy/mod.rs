@@ -14,7 +14,7 @@ use timing::Timing;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
     /// The user's own actions.
-    Sandbox,
+    FreePlay,
     Lesson,
     /// A lesson whose open task is a design.
     Design,
@@ -116,7 +116,7 @@ impl Policy {
     pub(super) fn new(situation: Situation) -> Self {
         let Preferences { pace, is_by_hop, reduced_motion } = situation.preferences;
         let is_by_clock = matches!(pace, Pace::Clock { .. });
-        let sandbox = Self {
+        let free_play = Self {
             pace,
             effects: if is_by_clock { Effects::AnswerThenClock } else { Effects::Highlights },
             timing: Timing::FREE,
@@ -131,15 +131,15 @@ impl Policy {
             rest: Rest::OnPause,
         };
         let mut policy = match situation.content {
-            Content::Sandbox => sandbox,
-            Content::Presentation => Self { is_guided: true, ..sandbox },
-            Content::LessonTest => Self { tells_lesson_topic: true, ..sandbox },
+            Content::FreePlay => free_play,
+            Content::Presentation => Self { is_guided: true, ..free_play },
+            Content::LessonTest => Self { tells_lesson_topic: true, ..free_play },
             Content::DesignTest => Self {
                 timing: Timing::TEST,
                 telling: Telling::Test,
                 tells_lesson_topic: true,
                 is_guided: true,
-                ..sandbox
+                ..free_play
             },
             Content::Lesson | Content::Design => Self {
                 effects: Effects::Highlights,
@@ -150,7 +150,7 @@ impl Policy {
                 is_guided: true,
                 shows_things_in_use: false,
                 rest: Rest::ForLearner,
-                ..sandbox
+                ..free_play
             },
         };
         if situation.content == Content::Design {

@@ -103,8 +103,8 @@ impl Playback {
         run
     }
 
-    /// Returns all of this branch of a sandbox.
-    fn save_sandbox(&self) -> SavedRun {
+    /// Returns the whole current branch, for a session without a lesson.
+    fn save_branch(&self) -> SavedRun {
         let mut run;
         // After a reload, a presentation goes on.
         if let Some((inputs, left)) = self.interrupted_presentation() {
@@ -139,7 +139,7 @@ impl Playback {
         }
     }
 
-    /// Returns the run of a lesson; none in a sandbox.
+    /// Returns the run of a lesson; none if no lesson is played.
     fn save_lesson(&self, runner: &Runner) -> Option<SavedRun> {
         let Self { timeline, lesson, .. } = self;
         let current = lesson.playthrough()?;
@@ -174,7 +174,7 @@ impl Player {
     /// only their code is kept.
     pub fn save(&self, limits: Limits) -> SavedRun {
         let run =
-            self.playback.save_lesson(&self.runner).unwrap_or_else(|| self.playback.save_sandbox());
+            self.playback.save_lesson(&self.runner).unwrap_or_else(|| self.playback.save_branch());
         run.without_program_run_if_over(limits)
     }
 }

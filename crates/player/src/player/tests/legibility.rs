@@ -23,7 +23,7 @@ const LESSON_STAGE_SIZES: [(f64, f64); 9] = [
 ];
 /// The stage of a world: at 1280x720 alone, with the inspector, with the drawer, and presented with that; at
 /// 700x520 and at 358x640.
-const SANDBOX_STAGE_SIZES: [(f64, f64); 6] = [
+const PLAYGROUND_STAGE_SIZES: [(f64, f64); 6] = [
     (1280.0, 522.0),
     (924.0, 522.0),
     (794.0, 522.0),
@@ -263,16 +263,16 @@ fn every_playground_is_legible_whichever_stream_is_selected() {
             player.open_all_shops();
         }
         player.wait(12);
-        let stage = resized(&mut player, SANDBOX_STAGE_SIZES[0]).stage;
+        let stage = resized(&mut player, PLAYGROUND_STAGE_SIZES[0]).stage;
         assert_eq!(stage.bounds, stage.window, "{file} fits 1280x720");
         for selection in
             stage.stream_rows.iter().map(|stream_row| Some(stream_row.entity.clone())).chain([None])
         {
             player.dispatch(PlayerCommand::Select(selection));
-            found.extend(findings(&mut player, &SANDBOX_STAGE_SIZES, file));
+            found.extend(findings(&mut player, &PLAYGROUND_STAGE_SIZES, file));
         }
         player.draw_tokens();
-        let [_, wide, .., phone] = SANDBOX_STAGE_SIZES;
+        let [_, wide, .., phone] = PLAYGROUND_STAGE_SIZES;
         found.extend(findings(&mut player, &[wide, phone], &format!("{file} with tokens")));
     }
     assert_no_findings(found);
@@ -325,7 +325,11 @@ fn grown_worlds_are_legible() {
             };
             for line in lines {
                 player.run_ok(&line);
-                found.extend(findings(&mut player, &SANDBOX_STAGE_SIZES, &format!("seed {seed}")));
+                found.extend(findings(
+                    &mut player,
+                    &PLAYGROUND_STAGE_SIZES,
+                    &format!("seed {seed}"),
+                ));
             }
         }
     }

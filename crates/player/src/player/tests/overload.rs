@@ -66,7 +66,7 @@ impl Page {
         Self { player, what_if: WhatIf::default() }
     }
 
-    pub(crate) fn sandbox() -> Self {
+    pub(crate) fn with_one_order() -> Self {
         Self::open(Source::World(Box::new(worlds::one_order())))
     }
 
@@ -162,12 +162,12 @@ impl Page {
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn whatever_is_thrown_at_the_sandbox_or_a_lesson_stays_within_budget_and_can_be_restored() {
+fn whatever_is_thrown_at_a_world_or_a_lesson_stays_within_budget_and_can_be_restored() {
     for seed in 0..3 {
         let mut rng = Rng::new(seed);
         let mut page = match seed % 3 {
             0 => Page::open(Source::Lesson(small_lesson(), LessonStart::Step(1))),
-            _ => Page::sandbox(),
+            _ => Page::with_one_order(),
         };
         for round in 1..=16 {
             page.disturb(&mut rng);
@@ -182,7 +182,7 @@ fn whatever_is_thrown_at_the_sandbox_or_a_lesson_stays_within_budget_and_can_be_
 
 #[test]
 fn a_burst_is_one_moment_whose_messages_appear_as_they_are_stored() {
-    let mut page = Page::sandbox();
+    let mut page = Page::with_one_order();
     page.type_text(BURST);
     let mut stages = Vec::new();
     let mut progress = Vec::new();
@@ -203,7 +203,7 @@ fn a_burst_is_one_moment_whose_messages_appear_as_they_are_stored() {
 #[test]
 fn ctrl_c_and_stop_end_a_burst_for_good_and_keep_what_was_stored() {
     for command in [PlayerCommand::Interrupt, PlayerCommand::Cancel] {
-        let mut page = Page::sandbox();
+        let mut page = Page::with_one_order();
         page.type_text(BURST);
         while page.stored() < 1_000 {
             page.tick();
@@ -219,7 +219,7 @@ fn ctrl_c_and_stop_end_a_burst_for_good_and_keep_what_was_stored() {
 
 #[test]
 fn a_burst_that_is_refused_is_not_told() {
-    let mut page = Page::sandbox();
+    let mut page = Page::with_one_order();
     page.type_text("nats pub orders.new hi --count 50000");
     page.rest();
     let topic = page.player.playback.story().map(|story| story.topic);
@@ -228,7 +228,7 @@ fn a_burst_that_is_refused_is_not_told() {
 
 #[test]
 fn a_full_world_pauses_says_why_and_can_be_left_and_restored() {
-    let mut page = Page::sandbox();
+    let mut page = Page::with_one_order();
     for _ in 0..World::MAX_MEMORY / 40_000_000 + 1 {
         page.dispatch(forty_megabytes());
         page.rest();
@@ -250,7 +250,7 @@ fn a_full_world_pauses_says_why_and_can_be_left_and_restored() {
 
 #[test]
 fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
-    let mut page = Page::sandbox();
+    let mut page = Page::with_one_order();
     page.type_text(BURST);
     page.rest();
     let Report::State { state } = Reporter::default().state(&page.player) else {
@@ -291,7 +291,7 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     assert!(why.contains("300000 simulator events"), "{why}");
     assert_eq!(open_within_budget(link, 2).unwrap_err(), OpenError::Stopped);
 
-    let page = Page::sandbox();
+    let page = Page::with_one_order();
     let (start, at) = (page.player.world().position(), page.player.world().now());
     let input = Input::Call { client: client(), call: publish(60, 1_000_000) };
     let logged = |n: u64| LoggedInput { position: start + n * 2_000, at, input: input.clone() };
@@ -318,7 +318,7 @@ fn headers_count_as_much_as_a_payload() {
 
 #[test]
 fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
-    let page = Page::sandbox();
+    let page = Page::with_one_order();
     let (position, at) = (page.player.world().position(), page.player.world().now());
     let burst = Input::Call { client: "checkout".to_owned(), call: publish(10_000, 1) };
     let inputs = std::iter::once(PAUSE.at("us-east/n1")).chain(std::iter::repeat_n(burst, 20));
@@ -334,7 +334,7 @@ fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
 
 #[test]
 fn the_large_chunks_of_an_object_can_be_saved() {
-    let mut page = Page::sandbox();
+    let mut page = Page::with_one_order();
     page.type_text("nats object add files --replicas 3");
     page.rest();
     page.type_text("nats object put files film.mp4 --size 8MB --chunk-size 1MB");
