@@ -98,7 +98,9 @@ fn a_number_of_two_digits_has_room_in_its_token() {
     let mut player = open("replicas-quorum", PHONE);
     player.dispatch(PlayerCommand::Play);
     player.watch_seconds(12);
-    for token in &player.stream_row("ORDERS").replicas[0].cells {
+    let tokens = &player.stream_row("ORDERS").replicas[0].cells;
+    assert!(tokens.iter().any(|token| token.label.text.len() == 2), "{tokens:?}");
+    for token in tokens {
         assert!(token.label.rect().w + 4.0 <= token.rect.w, "{token:?}");
     }
 }
