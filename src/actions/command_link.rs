@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_console::{Part, split_commands};
+use windtunnel_console::{TextPart, split_commands};
 
 use super::names::with_names;
 use crate::state::handle::PlayerHandle;
@@ -10,10 +10,10 @@ use crate::widgets::translation::phrase_with;
 
 /// Draws a text in which the commands are buttons.
 pub(crate) fn with_command_links(player: PlayerHandle, text: &str) -> impl IntoView + use<> {
-    let part = move |part: Part<'_>| match part {
-        Part::Text(text) => with_names(player, text),
-        Part::Code(code) => view! { <code translate="no">{code.to_owned()}</code> }.into_any(),
-        Part::Command(line) => command(player, line.to_owned()).into_any(),
+    let part = move |part: TextPart<'_>| match part {
+        TextPart::Text(text) => with_names(player, text),
+        TextPart::Code(code) => view! { <code translate="no">{code.to_owned()}</code> }.into_any(),
+        TextPart::Command(line) => command(player, line.to_owned()).into_any(),
     };
     phrase_with(text.to_owned(), move |text| {
         split_commands(&text).into_iter().map(part).collect_view().into_any()

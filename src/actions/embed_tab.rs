@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::playground;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::embed::{Embed, Subject, USUAL_FIGURE_HEIGHT};
+use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
 
 use crate::browser::url_options::site_url;
 use crate::state::catalog;
@@ -40,21 +40,21 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let text = moment.shareable();
     let loader = expect_context::<Loader>();
     let third_party = untrack(|| loader.shown_third_party())
-        .map(|it| Embed::from_markdown(Subject::third_party(&it.text), &it.text));
+        .map(|it| Embed::from_markdown(EmbedContent::third_party(&it.text), &it.text));
     let is_in_playground = loader.playground.read_untracked().is_some();
     let link = text.as_deref().ok();
-    let first_playground = || Subject::Lesson(playground::ALL[0].file.to_owned());
+    let first_playground = || EmbedContent::Lesson(playground::ALL[0].file.to_owned());
     let first = third_party
         .as_ref()
         .map(|it| it.subject.clone())
-        .or_else(|| link.map(Subject::default_for));
+        .or_else(|| link.map(EmbedContent::default_for));
     let subject = RwSignal::new(first.unwrap_or_else(first_playground));
     let code_only_subject =
-        if moment.has_only_code { link.map(Subject::from_share_link) } else { None };
+        if moment.has_only_code { link.map(EmbedContent::from_share_link) } else { None };
     let has_only_code = move || subject.with(|subject| code_only_subject.as_ref() == Some(subject));
     let untitled = |subject| Embed::new(subject, "a simulation");
     let this_moment = |link| Choice {
-        embed: untitled(Subject::from_share_link(link)),
+        embed: untitled(EmbedContent::from_share_link(link)),
         label: "This moment".to_owned(),
     };
     let mut current_choices = Vec::from_iter(link.map(this_moment));
@@ -63,8 +63,8 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let challenges = LocalResource::new(catalog::challenges);
     let talks = LocalResource::new(catalog::talks);
     let groups = Memo::new(move |_| {
-        let playground_choice = |it: playground::Published| {
-            Choice::from(Embed::from_markdown(Subject::Lesson(it.file.to_owned()), it.text))
+        let playground_choice = |it: playground::PublishedPlayground| {
+            Choice::from(Embed::from_markdown(EmbedContent::Lesson(it.file.to_owned()), it.text))
         };
         [
             ("Here", current_choices.clone()),
@@ -82,8 +82,8 @@ pub(super) fn EmbedTab() -> impl IntoView {
     let wants_figure = RwSignal::new(!loader.shows(playground::EMPTY));
     let figure_height = RwSignal::new(USUAL_FIGURE_HEIGHT);
     let is_playground = Memo::new(move |_| match &*subject.read() {
-        Subject::Lesson(file) => playground::is_playground_file(file),
-        Subject::Linked { .. } => is_in_playground,
+        EmbedContent::Lesson(file) => playground::is_playground_file(file),
+        EmbedContent::Linked { .. } => is_in_playground,
     });
     let embed = Memo::new(move |_| {
         let subject = subject.get();
@@ -160,7 +160,7 @@ fn lesson_choices(list: Option<Result<Vec<LessonSummary>, String>>) -> Vec<Choic
         .into_iter()
         .map(|entry| Embed {
             summary: entry.summary,
-            ..Embed::new(Subject::Lesson(entry.file), &entry.title)
+            ..Embed::new(EmbedContent::Lesson(entry.file), &entry.title)
         })
         .map(Choice::from)
         .collect()

@@ -6,7 +6,7 @@ use leptos::html::Dialog;
 use leptos::prelude::*;
 use leptos::tachys::dom::event_target_value;
 
-use windtunnel_console::form::{Control, Field, step};
+use windtunnel_console::form::{Field, FieldWidget, step};
 use windtunnel_console::{CommandState, Form, LineKind, Output, describe_consequence};
 use windtunnel_engine::world::Consequence;
 
@@ -320,13 +320,13 @@ fn control(form_state: FormState, n: usize, field: Field, id: String) -> AnyView
     let control = field.control();
     let on_edit = move |event: web_sys::Event| {
         let to = match control {
-            Control::Switch => event_target_checked(&event).to_string(),
+            FieldWidget::Switch => event_target_checked(&event).to_string(),
             _ => event_target_value(&event),
         };
         form_state.set(n, to);
     };
     match control {
-        Control::Switch => view! {
+        FieldWidget::Switch => view! {
             <input
                 type="checkbox"
                 id=id
@@ -335,7 +335,7 @@ fn control(form_state: FormState, n: usize, field: Field, id: String) -> AnyView
                 on:change=on_edit
             />
         }.into_any(),
-        Control::Choice => {
+        FieldWidget::Choice => {
             let mut options = field.options.clone();
             if !options.contains(&field.value) {
                 options.insert(0, field.value.clone());
@@ -354,10 +354,10 @@ fn control(form_state: FormState, n: usize, field: Field, id: String) -> AnyView
                 </select>
             }.into_any()
         }
-        Control::Lines => view! {
+        FieldWidget::Lines => view! {
             <textarea id=id aria-describedby=about_id rows="2" spellcheck="false" placeholder="One per line" prop:value=value on:input=on_edit></textarea>
         }.into_any(),
-        Control::Text | Control::Steps => text_field(form_state, n, &field, id, value),
+        FieldWidget::Text | FieldWidget::Steps => text_field(form_state, n, &field, id, value),
     }
 }
 
@@ -388,7 +388,7 @@ fn text_field(
             type="text"
             id=id
             aria-describedby=about_id
-            list=(control == Control::Text).then(|| list.clone())
+            list=(control == FieldWidget::Text).then(|| list.clone())
             autocomplete="off"
             autocapitalize="off"
             spellcheck="false"
@@ -407,7 +407,7 @@ fn text_field(
             }
         />
     };
-    if control == Control::Text {
+    if control == FieldWidget::Text {
         return view! { {input} <datalist id=list>{options}</datalist> }.into_any();
     }
     let button = |name: &str, sign: &'static str, steps: i32| {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_scorm::{
-    Archive, Content, FILE_LIST, SITE_FILE_LIST, plan_figures, plan_site, restrict_page,
+    Archive, FILE_LIST, FileContent, SITE_FILE_LIST, plan_figures, plan_site, restrict_page,
 };
 
 use crate::browser::download;
@@ -18,7 +18,7 @@ pub(crate) struct Zip {
     /// The name of its file.
     pub(crate) name: String,
     /// Its files, by their paths in it.
-    pub(crate) files: BTreeMap<String, Content>,
+    pub(crate) files: BTreeMap<String, FileContent>,
 }
 
 /// The state of packing.
@@ -112,9 +112,9 @@ async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<Stri
     let mut archive = Archive::default();
     for (n, (path, content)) in files.iter().enumerate() {
         let bytes = match content {
-            Content::Text(text) => text.clone().into_bytes(),
-            Content::SiteFile(file) => fetch_bytes(file).await?,
-            Content::SitePage { file, markdown } => {
+            FileContent::Text(text) => text.clone().into_bytes(),
+            FileContent::SiteFile(file) => fetch_bytes(file).await?,
+            FileContent::SitePage { file, markdown } => {
                 restrict_page(&fetch_text(file).await?, markdown.as_deref()).into_bytes()
             }
         };

@@ -1,11 +1,11 @@
 //! The user's last call as code, and its answer.
 
 use leptos::prelude::*;
-use windtunnel_query::apps::last_call::{Answer, LastCall};
+use windtunnel_query::apps::last_call::{CallAnswer, LastCall};
 
 use crate::browser::focus::is_focused;
 use crate::panels::code::languages;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::state::language::CodeLanguage;
 use crate::widgets::translation::phrase;
@@ -60,20 +60,20 @@ pub(super) fn AnswerLine() -> impl IntoView {
 }
 
 /// Draws an answer, and announces it.
-pub(crate) fn answer_line(answer: Answer) -> impl IntoView {
+pub(crate) fn answer_line(answer: CallAnswer) -> impl IntoView {
     let spoken = match &answer {
-        Answer::Waiting => String::new(),
-        Answer::Value(value) => format!("Reply: {value}"),
-        Answer::Error(error) => format!("Error: {error}"),
+        CallAnswer::Waiting => String::new(),
+        CallAnswer::Value(value) => format!("Reply: {value}"),
+        CallAnswer::Error(error) => format!("Error: {error}"),
     };
     // The console announces its own output.
     if !is_focused(".console *") {
-        expect_context::<PlayerHandle>().announcer.say(Topic::Answer, &spoken);
+        expect_context::<PlayerHandle>().announcer.say(AnnouncementPart::Answer, &spoken);
     }
     let (class, text) = match answer {
-        Answer::Waiting => ("answer quiet", "… waiting".to_owned()),
-        Answer::Value(value) => ("answer", format!("→ {}", value.replace('\n', "\n  "))),
-        Answer::Error(error) => ("answer answer--error", format!("✕ {error}")),
+        CallAnswer::Waiting => ("answer quiet", "… waiting".to_owned()),
+        CallAnswer::Value(value) => ("answer", format!("→ {}", value.replace('\n', "\n  "))),
+        CallAnswer::Error(error) => ("answer answer--error", format!("✕ {error}")),
     };
     view! { <p class=class translate="no" data-testid="answer">{text}</p> }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use windtunnel_query::outages::availability::{Availability, StatusTableView};
 
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::replaced;
 
@@ -23,7 +23,9 @@ pub(crate) fn StatusTable() -> impl IntoView {
     Effect::new(move |before: Option<Option<Arc<StatusTableView>>>| {
         let now = current.get()?;
         if let Some(before) = before.flatten().filter(|before| before.table == now.table) {
-            player.announcer.append(Topic::StatusTable, &describe_changes(&before, &now));
+            player
+                .announcer
+                .append(AnnouncementPart::StatusTable, &describe_changes(&before, &now));
         }
         Some(now)
     });

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_model::{Fact, Reason, Row, Section, StripCell, StripState, Tone};
+use windtunnel_model::{CauseStep, Fact, Row, Section, StripCell, StripState, Tone};
 use windtunnel_query::Entity;
 
 use super::entries::{cell_button, entries};
@@ -125,7 +125,7 @@ fn draw_code(heading: Option<String>, text: String) -> impl IntoView {
 }
 
 /// Draws the causes of an event, back to the first one.
-fn draw_why(player: PlayerHandle, reasons: Vec<Reason>) -> impl IntoView {
+fn draw_why(player: PlayerHandle, reasons: Vec<CauseStep>) -> impl IntoView {
     let items = reasons.into_iter().map(|reason| {
         let tone = reason.class.map_or(Tone::Muted, |class| class.token()).var();
         let select = move |_| player.select(Some(reason.entity.clone()));

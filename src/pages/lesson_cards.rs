@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use windtunnel_lesson::course;
 use windtunnel_lesson::index::{LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::page;
-use windtunnel_player::saved::{LessonProgress, Progress};
+use windtunnel_player::saved::{CourseProgress, LessonProgress};
 
 use crate::state::catalog;
 use crate::state::progress::ProgressStore;
@@ -41,7 +41,7 @@ pub(super) fn ClearProgress() -> impl IntoView {
 }
 
 /// Returns the cards, grouped by topic.
-fn groups(entries: &[LessonSummary], progress: &Progress) -> impl IntoView + use<> {
+fn groups(entries: &[LessonSummary], progress: &CourseProgress) -> impl IntoView + use<> {
     let group = |(topic, entries): (&str, &[LessonSummary])| {
         let cards = entries.iter().map(|entry| card(entry, progress.get(&entry.file)));
         let cards = cards.collect_view();

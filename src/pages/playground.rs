@@ -1,7 +1,7 @@
 //! The parts of the page that hold controls: the column of a playground, and the bar of a lesson's step.
 
 use leptos::prelude::*;
-use windtunnel_lesson::course::Topic;
+use windtunnel_lesson::course::CourseTopic;
 use windtunnel_lesson::page;
 use windtunnel_model::controls::PlaygroundView;
 use windtunnel_player::drawer::DrawerTab;
@@ -113,7 +113,7 @@ fn way_on(
     // An embed stays on what its author chose, which includes the lessons named in their own playground.
     let is_embed = UrlOptions::read().embed;
     let is_on_path = !is_embed && !playground.is_third_party;
-    let topic = if is_on_path { Topic::of(&playground.file) } else { None };
+    let topic = if is_on_path { CourseTopic::of(&playground.file) } else { None };
     let links = match topic {
         Some(topic) => Some(chapter_link(topic)),
         None if is_embed && !playground.is_third_party => None,
@@ -124,7 +124,7 @@ fn way_on(
         (None, Some(_)) => "Learn more",
         (None, None) => return None,
     };
-    let next = topic.and_then(Topic::challenge).map(|name| {
+    let next = topic.and_then(CourseTopic::challenge).map(|name| {
         view! { <a class="playground__next" href=catalog::address(name)>"Next: Challenge →"</a> }
     });
     let row = view! {
@@ -153,7 +153,7 @@ fn way_on(
     Some(row.into_any())
 }
 
-fn chapter_link(topic: Topic) -> AnyView {
+fn chapter_link(topic: CourseTopic) -> AnyView {
     let text = format!("Read the chapter: {}", topic.title);
     view! { <a class="playground__chapter" href=page::for_chapter(topic.name)>{text}</a> }
         .into_any()

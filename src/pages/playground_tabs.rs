@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_lesson::page;
-use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::playground::{self, PublishedPlayground};
 
 use crate::state::loader::Loader;
 use crate::widgets::popover::Popover;
@@ -17,7 +17,7 @@ pub(crate) fn PlaygroundTabs(
 ) -> impl IntoView {
     let loader = expect_context::<Loader>();
     let done = Trigger::new();
-    let links = move |targets: &[Published], class| {
+    let links = move |targets: &[PublishedPlayground], class| {
         targets.iter().map(|it| link(loader, *it, class, done)).collect_view()
     };
     let button = view! {
@@ -38,7 +38,12 @@ pub(crate) fn PlaygroundTabs(
 }
 
 /// Draws the link to a playground. From another playground, it opens in this page.
-fn link(loader: Loader, target: Published, class: &'static str, done: Trigger) -> AnyView {
+fn link(
+    loader: Loader,
+    target: PublishedPlayground,
+    class: &'static str,
+    done: Trigger,
+) -> AnyView {
     let is_current =
         move || loader.playground.with(|it| it.as_ref().is_some_and(|it| *it.file == *target.file));
     let open = move |event: web_sys::MouseEvent| {

@@ -8,7 +8,7 @@ use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{Direction, Opened, PlayerCommand, Source};
+use windtunnel_player::{Direction, Opened, PlayerCommand, SessionSource};
 
 use super::failure::Failure;
 use super::figure::FigurePage;
@@ -79,7 +79,7 @@ async fn open_first_world(opener: Opener, is_start: bool) -> Result<Opened, Stri
     if is_start && query::<web_sys::Element>(".start").is_some() {
         return start::open_world(opener).await;
     }
-    let source = Source::World(blank_world());
+    let source = SessionSource::World(blank_world());
     opener.open(source).await.map_err(|why| why.to_string())
 }
 

@@ -9,7 +9,7 @@ use leptos_use_event_listener::use_event_listener;
 use web_sys::{Element, HtmlElement};
 use windtunnel_lesson::page;
 use windtunnel_player::saved::{LessonProgress, SavedWork};
-use windtunnel_player::{LessonStart, Opened, PlayerCommand, Source, start_page};
+use windtunnel_player::{LessonStart, Opened, PlayerCommand, SessionSource, start_page};
 
 use super::figure::Figure;
 use super::header::ThemeButton;
@@ -130,7 +130,7 @@ fn show_done_count(topic: &Element) {
 /// Opens the world of the figure: a stream and its mirror.
 pub(super) async fn open_world(opener: Opener) -> Result<Opened, String> {
     let playground = start_page::playground().map_err(|why| why.to_string())?;
-    let source = Source::Lesson(playground, LessonStart::Step(0));
+    let source = SessionSource::Lesson(playground, LessonStart::Step(0));
     let mut opened = opener.open(source).await.map_err(|why| why.to_string())?;
     opened.player.enable_auto_skip();
     Ok(opened)

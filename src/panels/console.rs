@@ -7,7 +7,7 @@ use super::console_entry::{Entry, PrintedEntry, announce_output};
 use super::console_question::{give_files, question, waiting};
 use crate::browser::focus;
 use crate::browser::read_file::{allow_drop, take_dropped_files};
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 
 /// The most lines of a pasted block that the input shows at once.
@@ -33,7 +33,7 @@ pub(crate) fn Console() -> impl IntoView {
         Memo::new(move |_| diagnosed.read().as_ref().map(|(position, _)| *position));
     let diagnosis = Memo::new(move |_| diagnosed.get().map(|(_, diagnosis)| diagnosis));
     announce_output(player, printed);
-    player.announcer.watch(Topic::Diagnosis, move || {
+    player.announcer.watch(AnnouncementPart::Diagnosis, move || {
         // The numbers in a diagnosis may keep changing, so it is announced once for its line.
         diagnosed_line.get()?;
         Some(diagnosis.get_untracked()?.statement.replace('`', ""))
@@ -100,7 +100,7 @@ pub(crate) fn Console() -> impl IntoView {
         {
             line.set(format!("{before}{common}"));
         }
-        player.announcer.append(Topic::Console, &completion.options.join(", "));
+        player.announcer.append(AnnouncementPart::Console, &completion.options.join(", "));
         options.set(if completion.options.len() > 1 { completion.options } else { Vec::new() });
     };
     // In an input of several lines, the arrow keys move the caret. They recall history only from the first or

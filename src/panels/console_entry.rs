@@ -13,7 +13,7 @@ use crate::actions::command_link::with_command_links;
 use crate::actions::diagnosis::diagnosis_view;
 use crate::actions::names::named_phrase;
 use crate::browser::download::save;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
@@ -87,7 +87,9 @@ pub(super) fn announce_output(player: PlayerHandle, printed: Memo<Vec<PrintedEnt
             for (index, entry) in printed.iter().enumerate() {
                 let announced = counts.get(index).copied().unwrap_or(0);
                 if announced < entry.line_count() {
-                    player.announcer.append(Topic::Console, &entry.spoken_from(announced));
+                    player
+                        .announcer
+                        .append(AnnouncementPart::Console, &entry.spoken_from(announced));
                 }
             }
         }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use leptos::svg::Svg;
 use leptos::task::spawn_local;
-use windtunnel_panels::results::{Chart, ChartKind, Target};
+use windtunnel_panels::results::{ChartKind, ResultsChart, RowTarget};
 
 use super::{Tab, sample};
 use crate::browser::download::save;
@@ -20,8 +20,9 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
         figure(tab, kind, chart)
     };
     // All charts have the same faults.
-    let faults =
-        Memo::new(move |_| charts.read().first().map(Chart::fault_texts).unwrap_or_default());
+    let faults = Memo::new(move |_| {
+        charts.read().first().map(ResultsChart::fault_texts).unwrap_or_default()
+    });
     view! {
         <div class="results__charts">
             <ol class="results__faults" aria-label="Faults shown in the charts"
@@ -37,7 +38,7 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
     .into_any()
 }
 
-fn figure(tab: Tab, kind: ChartKind, chart: Memo<Option<Chart>>) -> AnyView {
+fn figure(tab: Tab, kind: ChartKind, chart: Memo<Option<ResultsChart>>) -> AnyView {
     let plot = NodeRef::<Svg>::new();
     let seek = move |event: web_sys::MouseEvent| {
         let Some((plot, chart)) = plot.get_untracked().zip(chart.get_untracked()) else { return };
@@ -45,7 +46,7 @@ fn figure(tab: Tab, kind: ChartKind, chart: Memo<Option<Chart>>) -> AnyView {
         let at =
             chart.axis.time_at((f64::from(event.client_x()) - area.left()) / area.width().max(1.0));
         let run = tab.runs.read_untracked().on_stage;
-        tab.visit(run, Target::Time(at));
+        tab.visit(run, RowTarget::Time(at));
     };
     let number = ChartKind::ALL.iter().position(|it| *it == kind).unwrap_or(0);
     let id = move || format!("chart-table-{number}");
@@ -69,11 +70,13 @@ fn figure(tab: Tab, kind: ChartKind, chart: Memo<Option<Chart>>) -> AnyView {
             <div class="chart__plot" translate="no">
                 <svg
                     role="img"
-                    aria-label=move || chart.read().as_ref().map(Chart::description)
+                    aria-label=move || chart.read().as_ref().map(ResultsChart::description)
                     node_ref=plot
                     on:click=seek
                 >
-                    <Drawing shapes=move || chart.read().as_ref().map(Chart::shapes).unwrap_or_default()/>
+                    <Drawing shapes=move || {
+                        chart.read().as_ref().map(ResultsChart::shapes).unwrap_or_default()
+                    }/>
                 </svg>
             </div>
             <div class="chart__foot">

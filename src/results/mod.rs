@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use windtunnel_engine::world::results::HistoryPoint;
-use windtunnel_panels::results::{Figure, Listing, Runs, SAME_MESSAGE, Target, column_head};
+use windtunnel_panels::results::{Figure, Listing, RowTarget, Runs, SAME_MESSAGE, column_head};
 use windtunnel_player::PlayerCommand;
 use windtunnel_query::format::clock;
 
@@ -63,7 +63,7 @@ impl Tab {
     }
 
     /// Goes to a moment of a run, and remembers the way back.
-    fn visit(self, run: usize, target: Target) {
+    fn visit(self, run: usize, target: RowTarget) {
         if self.origin.get_untracked().is_none() {
             let model = self.player.model.get_untracked();
             let here = HistoryPoint { at: model.playback.now, position: model.playback.position };
@@ -75,16 +75,16 @@ impl Tab {
 
     fn go_back(self) {
         if let Some(RunMoment { run, moment }) = self.origin.try_update(Option::take).flatten() {
-            self.go(run, Target::Position(moment.position));
+            self.go(run, RowTarget::Position(moment.position));
             focus_first(".drawer__panel");
         }
     }
 
-    fn go(self, run: usize, target: Target) {
+    fn go(self, run: usize, target: RowTarget) {
         self.player.show_run(run);
         self.player.dispatch(match target {
-            Target::Position(position) => PlayerCommand::SeekPosition(position),
-            Target::Time(at) => PlayerCommand::SeekTime(at),
+            RowTarget::Position(position) => PlayerCommand::SeekPosition(position),
+            RowTarget::Time(at) => PlayerCommand::SeekTime(at),
         });
     }
 }

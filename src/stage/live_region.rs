@@ -6,7 +6,7 @@ use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with
 use wasm_bindgen::JsCast;
 use windtunnel_model::{Caption, ViewModel};
 
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::state::slices::now_ms;
 use crate::widgets::translation::phrase;
@@ -104,7 +104,7 @@ fn announce_captions(player: PlayerHandle) {
             player.model.read_untracked().playback.can_pause && announced.get_value() == wording;
         if pressed_ms.get_value().is_some() && !is_repeated {
             announced.set_value(wording);
-            player.announcer.say(Topic::Caption, &text);
+            player.announcer.say(AnnouncementPart::Caption, &text);
         }
     });
     // Harm can take longer to begin than the answer to a press is waited for. It is told once per press.
@@ -116,7 +116,7 @@ fn announce_captions(player: PlayerHandle) {
         let is_news = !text.is_empty() && pressed_ms.get_value() != harm_told_for.get_value();
         if is_news && model.playback.can_pause && is_unattended(&model) {
             harm_told_for.set_value(pressed_ms.get_value());
-            player.announcer.say(Topic::Harm, &text);
+            player.announcer.say(AnnouncementPart::Harm, &text);
         }
     });
     let outlook = Memo::new(move |_| player.model.read().playback.outlook.clone());
@@ -125,7 +125,7 @@ fn announce_captions(player: PlayerHandle) {
     Effect::new(move || {
         let text = wording.with(|_| outlook.get_untracked()).unwrap_or_default();
         if !is_unattended(&player.model.read_untracked()) {
-            player.announcer.say(Topic::Outlook, &text);
+            player.announcer.say(AnnouncementPart::Outlook, &text);
         }
     });
 }

@@ -15,7 +15,7 @@ const DELAY: Duration = Duration::from_millis(500);
 
 /// The parts of an announcement, in the order in which they are spoken.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Topic {
+pub(crate) enum AnnouncementPart {
     Playback,
     /// The one of two compared runs that is on the stage.
     ShownRun,
@@ -52,14 +52,14 @@ pub(crate) struct Announcement {
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Announcer {
     pub(crate) latest: RwSignal<Announcement>,
-    pending: StoredValue<BTreeMap<Topic, String>>,
+    pending: StoredValue<BTreeMap<AnnouncementPart, String>>,
     /// The only topic that is spoken, while the others are about a part of the page that is covered.
-    pub(crate) only_topic: StoredValue<Option<Topic>>,
+    pub(crate) only_topic: StoredValue<Option<AnnouncementPart>>,
 }
 
 impl Announcer {
     /// Announces a text in place of the pending one of its topic. An empty text only withdraws that.
-    pub(crate) fn say(self, topic: Topic, text: &str) {
+    pub(crate) fn say(self, topic: AnnouncementPart, text: &str) {
         if self.pending.read_value().is_empty() {
             set_timeout(move || self.flush(), DELAY);
         }
@@ -67,7 +67,7 @@ impl Announcer {
     }
 
     /// Announces a text after the pending one of its topic.
-    pub(crate) fn append(self, topic: Topic, text: &str) {
+    pub(crate) fn append(self, topic: AnnouncementPart, text: &str) {
         let before = self.pending.read_value().get(&topic).cloned().unwrap_or_default();
         self.say(topic, &format!("{before}\n{text}"));
     }
@@ -75,14 +75,14 @@ impl Announcer {
     /// Announces a text now and whenever it changes, for as long as the calling component lives.
     pub(crate) fn watch(
         self,
-        topic: Topic,
+        topic: AnnouncementPart,
         text: impl Fn() -> Option<String> + Send + Sync + 'static,
     ) {
         let text = Memo::new(move |_| text().unwrap_or_default());
         Effect::new(move || self.say(topic, &text.read()));
     }
 
-    pub(crate) fn is_pending(self, topic: Topic) -> bool {
+    pub(crate) fn is_pending(self, topic: AnnouncementPart) -> bool {
         self.pending.read_value().contains_key(&topic)
     }
 
@@ -102,8 +102,12 @@ impl Announcer {
         if text == self.latest.read_untracked().text {
             text.push('\u{a0}');
         }
-        let quotes_lesson =
-            pending.keys().any(|it| matches!(it, Topic::NewStep | Topic::Lesson | Topic::Task));
+        let quotes_lesson = pending.keys().any(|it| {
+            matches!(
+                it,
+                AnnouncementPart::NewStep | AnnouncementPart::Lesson | AnnouncementPart::Task
+            )
+        });
         let number = self.latest.read_untracked().number + 1;
         self.latest.set(Announcement { number, text, quotes_lesson });
     }

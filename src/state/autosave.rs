@@ -12,8 +12,8 @@ use leptos_use_event_listener::{
 };
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::FormatError;
-use windtunnel_player::saved::{Label, SaveError, SavedWork, Stamp};
-use windtunnel_player::{PlayerCommand, Revision};
+use windtunnel_player::saved::{SaveError, SavedWork, Stamp, WorkLabel};
+use windtunnel_player::{PlayerCommand, SessionFingerprint};
 
 use super::drafts::Drafts;
 use super::handle::PlayerHandle;
@@ -51,7 +51,7 @@ impl SaveState {
 #[derive(Clone)]
 pub(super) struct Session {
     pub(super) slot: Slot,
-    pub(super) label: Label,
+    pub(super) label: WorkLabel,
     /// See [`SavedWork::stamp`].
     stamp: Option<Stamp>,
     state: SaveState,
@@ -63,7 +63,7 @@ impl Session {
     /// Creates the session of content with this label, which may continue some work.
     pub(super) fn new(
         slot: Slot,
-        label: Label,
+        label: WorkLabel,
         work: Option<&SavedWork>,
         is_complete: bool,
     ) -> Self {
@@ -100,7 +100,7 @@ impl Session {
 /// A value that changes when there is something new to save.
 #[derive(Clone, Copy, PartialEq)]
 struct Version {
-    run: Revision,
+    run: SessionFingerprint,
     code_edits: u64,
     is_compared: bool,
 }

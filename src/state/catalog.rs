@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use windtunnel_lesson::course::{self, Next};
 use windtunnel_lesson::index::{self, LessonSummary};
-use windtunnel_lesson::playground::Published;
+use windtunnel_lesson::playground::PublishedPlayground;
 use windtunnel_lesson::{Lesson, page};
 
 use crate::browser::fetch::fetch_text;
@@ -16,7 +16,7 @@ async fn fetch(file: &str) -> Result<String, String> {
 
 /// Fetches the text of a lesson, a challenge, a talk or a figure, or returns that of a playground.
 pub(crate) async fn text(file: &str) -> Result<String, String> {
-    if let Some(playground) = Published::find(file) {
+    if let Some(playground) = PublishedPlayground::find(file) {
         return Ok(playground.text.to_owned());
     }
     if !index::is_file_name(file) {

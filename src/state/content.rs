@@ -6,9 +6,9 @@ use windtunnel_engine::world::{ClientSpec, Role, Topology};
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::third_party::{self, Audience, Finding};
 use windtunnel_lesson::{Lesson, playground};
-use windtunnel_player::host::{Content, PreparedContent};
+use windtunnel_player::host::{HostContent, PreparedContent};
 use windtunnel_player::saved::SavedWork;
-use windtunnel_player::{LessonStart, Source};
+use windtunnel_player::{LessonStart, SessionSource};
 
 use super::review::Reviewer;
 use super::{catalog, work_store};
@@ -44,7 +44,7 @@ pub(super) enum Start {
 }
 
 /// Something to open.
-pub(super) struct Target {
+pub(super) struct OpenTarget {
     pub(super) content: PreparedContent,
     pub(super) supplier: Supplier,
     pub(super) start: Start,
@@ -52,7 +52,7 @@ pub(super) struct Target {
     pub(super) address: Option<String>,
 }
 
-/// The files of a [`Target`], fetched and checked.
+/// The files of an [`OpenTarget`], fetched and checked.
 #[derive(Default)]
 pub(super) struct Fetched {
     /// Its lesson or playground, if it has one.
@@ -60,7 +60,7 @@ pub(super) struct Fetched {
     pub(super) third_party: Option<ThirdParty>,
 }
 
-impl Target {
+impl OpenTarget {
     /// Creates a target that leaves the address as it is.
     pub(super) const fn new(content: PreparedContent, start: Start) -> Self {
         Self { content, supplier: Supplier::Link, start, address: None }
@@ -72,11 +72,11 @@ impl Target {
             let (text, step) = third_party::link::decode(fragment)?;
             PreparedContent::Markdown(text, step)
         } else if let Some(text) = &options.state {
-            Content::Link(text.clone()).prepare()?
+            HostContent::Link(text.clone()).prepare()?
         } else if let Some(id) = &options.resume {
             return Self::from_work(work_to_resume(id).ok_or("There is no saved work here.")?);
         } else if let Some(name) = &options.lesson {
-            Content::Lesson(name.clone()).prepare()?
+            HostContent::Lesson(name.clone()).prepare()?
         } else if root_attribute("data-start-page").is_some() {
             // `boot.js` shows the still of this playground in place of the start page.
             PreparedContent::File(playground::ALL[0].file.to_owned())
@@ -122,19 +122,19 @@ impl Target {
     }
 
     /// Returns the source that opens it without saved work. Our lessons open at the step with this index.
-    pub(super) fn source(&self, lesson: Option<Arc<Lesson>>, step: usize) -> Source {
+    pub(super) fn source(&self, lesson: Option<Arc<Lesson>>, step: usize) -> SessionSource {
         match (self.content.clone(), lesson) {
             (PreparedContent::Link(link), Some(lesson)) => {
-                Source::Lesson(lesson, LessonStart::Link(*link))
+                SessionSource::Lesson(lesson, LessonStart::Link(*link))
             }
             (PreparedContent::Markdown(_, step), Some(lesson)) => {
                 let last = lesson.steps.len().saturating_sub(1);
-                Source::Lesson(lesson, LessonStart::Step(step.min(last)))
+                SessionSource::Lesson(lesson, LessonStart::Step(step.min(last)))
             }
-            (_, Some(lesson)) => Source::Lesson(lesson, LessonStart::Step(step)),
-            (PreparedContent::Link(link), None) => Source::Link(*link),
-            (PreparedContent::World(topology), None) => Source::World(topology),
-            (_, None) => Source::World(blank_world()),
+            (_, Some(lesson)) => SessionSource::Lesson(lesson, LessonStart::Step(step)),
+            (PreparedContent::Link(link), None) => SessionSource::Link(*link),
+            (PreparedContent::World(topology), None) => SessionSource::World(topology),
+            (_, None) => SessionSource::World(blank_world()),
         }
     }
 

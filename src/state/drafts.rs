@@ -8,7 +8,7 @@ use windtunnel_diagnosis::Offer;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_model::lesson::ExerciseView;
 use windtunnel_model::{ProgramState, ProgramView, Programs};
-use windtunnel_player::saved::{Draft, Label, ProgramDrafts};
+use windtunnel_player::saved::{ProgramDraft, ProgramDrafts, WorkLabel};
 use windtunnel_player::{PlayerCommand, ProgramCommand};
 
 use super::handle::PlayerHandle;
@@ -30,7 +30,7 @@ pub(crate) struct Drafts {
     /// The name of the draft in the editor: that of its program, or [`NEW_DRAFT`].
     pub(crate) name: Memo<String>,
     /// The draft in the editor.
-    pub(crate) draft: Memo<Draft>,
+    pub(crate) draft: Memo<ProgramDraft>,
     /// The program of the draft in the editor, if it exists at this moment.
     pub(crate) program: Memo<Option<ProgramView>>,
     /// The exercise of the lesson's step, if it has one.
@@ -42,7 +42,7 @@ pub(crate) struct Drafts {
     player: PlayerHandle,
     stored: RwSignal<ProgramDrafts>,
     /// The draft that was changed last in this browser, before these were loaded.
-    last: RwSignal<Option<Draft>>,
+    last: RwSignal<Option<ProgramDraft>>,
     /// False if the code may have come with a link, a file or a host. It then stays in this work.
     is_users_own: StoredValue<bool>,
 }
@@ -78,7 +78,7 @@ impl Drafts {
         let draft = Memo::new(move |_| {
             let stored = stored.read();
             let found = stored.all.get(&*name.read()).cloned();
-            let found = found.or_else(|| program.read().as_ref().map(Draft::from_program));
+            let found = found.or_else(|| program.read().as_ref().map(ProgramDraft::from_program));
             let found = found.or_else(|| if stored.current.is_none() { last.get() } else { None });
             found.unwrap_or_default().within(&programs.read().regions)
         });
@@ -112,7 +112,7 @@ impl Drafts {
     }
 
     /// Replaces all drafts by those of other work.
-    pub(crate) fn load(self, drafts: ProgramDrafts, label: &Label) {
+    pub(crate) fn load(self, drafts: ProgramDrafts, label: &WorkLabel) {
         self.is_users_own.set_value(!label.is_from_link && !is_framed());
         self.last.set(Area::Browser.read(LAST_KEY));
         self.stored.set(drafts);
@@ -149,7 +149,7 @@ impl Drafts {
     pub(crate) fn choose(self, name: &str) {
         let before = self.name.get_untracked();
         let draft = self.draft.get_untracked();
-        let empty = Draft { code: String::new(), is_sample: false, ..draft.clone() };
+        let empty = ProgramDraft { code: String::new(), is_sample: false, ..draft.clone() };
         self.stored.update(|stored| {
             stored.all.insert(before, draft);
             stored.all.entry(NEW_DRAFT.to_owned()).or_insert(empty);
@@ -158,8 +158,8 @@ impl Drafts {
     }
 
     /// Changes the draft in the editor.
-    pub(crate) fn edit(self, change: impl FnOnce(&mut Draft)) {
-        let mut draft = Draft { is_sample: false, ..self.draft.get_untracked() };
+    pub(crate) fn edit(self, change: impl FnOnce(&mut ProgramDraft)) {
+        let mut draft = ProgramDraft { is_sample: false, ..self.draft.get_untracked() };
         change(&mut draft);
         if self.is_users_own.get_value() && draft.code.len() <= MAX_LAST_BYTES {
             // This is only a copy. The user hears of it if their work cannot be saved.
@@ -207,7 +207,8 @@ impl Drafts {
     pub(crate) fn run_sample(self, language: Language, region: Option<&str>, code: String) {
         let programs = self.player.model.read_untracked().programs.clone();
         let region = region.unwrap_or_default().to_owned();
-        let draft = Draft { code, language, region, is_sample: true }.within(&programs.regions);
+        let draft =
+            ProgramDraft { code, language, region, is_sample: true }.within(&programs.regions);
         let stored = self.stored.get_untracked();
         let reusable = programs.all.iter().find(|program| {
             stored.all.get(&program.name).is_some_and(|draft| draft.is_sample)
@@ -228,7 +229,7 @@ impl Drafts {
         };
         let region = self.draft.read_untracked().region.clone();
         self.choose(NEW_DRAFT);
-        let draft = Draft { code, language: Language::Python, region, is_sample: true };
+        let draft = ProgramDraft { code, language: Language::Python, region, is_sample: true };
         self.put(FROM_CONSOLE.to_owned(), draft);
         self.wants_focus.set(true);
     }
@@ -239,8 +240,8 @@ impl Drafts {
         self.player.dispatch(PlayerCommand::Program(ProgramCommand::Stop { program }));
     }
 
-    fn start(self, program: Option<&ProgramView>, draft: Draft) {
-        let Draft { code, language, region, .. } = draft.clone();
+    fn start(self, program: Option<&ProgramView>, draft: ProgramDraft) {
+        let ProgramDraft { code, language, region, .. } = draft.clone();
         let name = program.map(|program| program.name.clone());
         let name = name.unwrap_or_else(|| self.player.new_program_name(language));
         if program.is_none() {
@@ -264,7 +265,7 @@ impl Drafts {
     }
 
     /// Stores a draft, and puts it into the editor.
-    fn put(self, name: String, draft: Draft) {
+    fn put(self, name: String, draft: ProgramDraft) {
         self.edits.update(|count| *count += 1);
         self.stored.update(|stored| {
             stored.all.insert(name.clone(), draft);

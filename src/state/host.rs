@@ -4,13 +4,15 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
-use windtunnel_player::host::{Content, Report, Reporter, Request, StateError, step_command};
+use windtunnel_player::host::{
+    HostContent, HostReport, Reporter, Request, StateError, step_command,
+};
 use windtunnel_player::saved::SaveError;
 use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Direction, PlayerCommand};
 
 use super::autosave::{Autosave, is_kept_by_host};
-use super::content::{Start, Supplier, Target};
+use super::content::{OpenTarget, Start, Supplier};
 use super::handle::PlayerHandle;
 use super::loader::Loader;
 use crate::browser::host;
@@ -69,10 +71,10 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
 
 /// Tells the host that a key which was pressed in the frame has found no further step.
 pub(crate) fn report_end(direction: Direction) {
-    host::report(&to_json(&Report::End { direction }));
+    host::report(&to_json(&HostReport::End { direction }));
 }
 
-fn to_json(report: &Report) -> String {
+fn to_json(report: &HostReport) -> String {
     serde_json::to_string(report).unwrap_or_default()
 }
 
@@ -83,13 +85,13 @@ impl Connection {
         }
         if let Some(message) = self.loader.failure.get_untracked() {
             self.is_blank.set_value(true);
-            host::report(&to_json(&Report::Error { message }));
+            host::report(&to_json(&HostReport::Error { message }));
         }
         loop {
             while let Some(json) = host::take() {
                 self.is_idle.set(false);
                 let reply = self.execute(&json).await;
-                let reply = reply.unwrap_or_else(|message| Some(Report::Error { message }));
+                let reply = reply.unwrap_or_else(|message| Some(HostReport::Error { message }));
                 host::finish(reply.as_ref().map(to_json));
             }
             self.is_idle.set(true);
@@ -98,7 +100,7 @@ impl Connection {
     }
 
     /// Executes a message, and returns its reply if it has one.
-    async fn execute(self, json: &str) -> Result<Option<Report>, String> {
+    async fn execute(self, json: &str) -> Result<Option<HostReport>, String> {
         let Self { player, reporter, .. } = self;
         let request = Request::parse(json)?;
         if let Some(why) = self.loader.failure.get_untracked()
@@ -149,17 +151,17 @@ impl Connection {
     }
 
     /// Presses a key of the remote control. Returns the reply if there is no further step.
-    async fn move_presentation(self, direction: Direction) -> Option<Report> {
+    async fn move_presentation(self, direction: Direction) -> Option<HostReport> {
         let has_moved = self.player.move_presentation(direction);
         // The host's next key must find the presentation where this one has left it.
         self.player.finish_work().await;
-        (!has_moved).then_some(Report::End { direction })
+        (!has_moved).then_some(HostReport::End { direction })
     }
 
-    async fn open(self, content: Content) -> Result<(), String> {
-        let is_link = matches!(content, Content::Link(_));
+    async fn open(self, content: HostContent) -> Result<(), String> {
+        let is_link = matches!(content, HostContent::Link(_));
         let supplier = if is_link { Supplier::Link } else { Supplier::Host };
-        let target = Target { supplier, ..Target::new(content.prepare()?, Start::Switch) };
+        let target = OpenTarget { supplier, ..OpenTarget::new(content.prepare()?, Start::Switch) };
         let result = self.loader.open(target).await;
         // A frame that already shows something keeps it, without the error.
         if self.is_blank.get_value() {

@@ -4,7 +4,7 @@
 use js_sys::Date;
 use leptos::prelude::*;
 use windtunnel_model::{Busy, rounded};
-use windtunnel_player::{OpenError, Opened, Opening, Source};
+use windtunnel_player::{OpenError, Opened, Opening, SessionSource};
 
 use super::slices::{now_ms, work_briefly, yield_to_browser};
 use crate::widgets::translation::phrase;
@@ -23,7 +23,7 @@ pub(crate) struct Opener {
 
 impl Opener {
     /// Opens something. If the user stops that, the result has the run so far, if there is any.
-    pub(crate) async fn open(self, source: Source) -> Result<Opened, OpenError> {
+    pub(crate) async fn open(self, source: SessionSource) -> Result<Opened, OpenError> {
         while self.current.with_value(Option::is_some) {
             yield_to_browser().await;
         }

@@ -3,7 +3,7 @@
 use codee::string::JsonSerdeCodec;
 use leptos::prelude::*;
 use leptos_use_storage::{UseStorageError, UseStorageOptions, use_local_storage_with_options};
-use windtunnel_player::saved::{LessonProgress, Progress};
+use windtunnel_player::saved::{CourseProgress, LessonProgress};
 
 use crate::browser::storage::{Area, scoped_key};
 
@@ -13,8 +13,8 @@ const KEY: &str = "windtunnel.v2.progress";
 /// what another has recorded.
 #[derive(Clone, Copy)]
 pub(crate) struct ProgressStore {
-    pub(crate) progress: Signal<Progress>,
-    store: WriteSignal<Progress>,
+    pub(crate) progress: Signal<CourseProgress>,
+    store: WriteSignal<CourseProgress>,
     /// True if the browser has refused to store it.
     pub(crate) has_failed: RwSignal<bool>,
 }
@@ -35,7 +35,7 @@ impl ProgressStore {
 
     /// Creates a store that ends with the page: an embed neither reads nor changes the visitor's progress.
     pub(crate) fn unsaved() -> Self {
-        let (progress, store) = signal(Progress::default());
+        let (progress, store) = signal(CourseProgress::default());
         Self { progress: progress.into(), store, has_failed: RwSignal::new(false) }
     }
 
@@ -46,6 +46,6 @@ impl ProgressStore {
 
     /// Clears the progress in all lessons.
     pub(crate) fn clear(self) {
-        self.store.set(Progress::default());
+        self.store.set(CourseProgress::default());
     }
 }

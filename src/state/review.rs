@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use windtunnel_lesson::third_party::{Audience, Review, Verdict};
+use windtunnel_lesson::third_party::{Audience, Review, ReviewVerdict};
 
 use super::slices::{work_briefly, yield_to_browser};
 
@@ -30,7 +30,7 @@ impl Reviewer {
         self,
         text: &str,
         audience: Audience,
-    ) -> Result<Verdict, Interrupted> {
+    ) -> Result<ReviewVerdict, Interrupted> {
         self.started.update_value(|started| *started += 1);
         let review_number = self.started.get_value();
         self.percent.set(Some(0));

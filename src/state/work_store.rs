@@ -9,7 +9,7 @@ use leptos::task::spawn_local;
 use web_sys::Url;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::lesson_editor::file_stem;
-use windtunnel_player::saved::{Label, ProgramDrafts, SaveError, SavedWork, Stamp};
+use windtunnel_player::saved::{ProgramDrafts, SaveError, SavedWork, Stamp, WorkLabel};
 
 use crate::browser::dom::root_attribute;
 use crate::browser::download;
@@ -29,7 +29,7 @@ pub(super) struct Slot {
 
 impl Slot {
     /// Returns the slot for content at a relative address, or else at that of the page.
-    pub(super) fn new(address: Option<&str>, content: &PreparedContent, label: &Label) -> Self {
+    pub(super) fn new(address: Option<&str>, content: &PreparedContent, label: &WorkLabel) -> Self {
         let here = window().location().href().unwrap_or_default();
         let Ok(url) = Url::new_with_base(address.unwrap_or(&here), &here) else {
             return Self::default();

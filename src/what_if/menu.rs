@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use windtunnel_model::lesson::WordsView;
-use windtunnel_player::what_if::{MenuChoice, MenuRow, MenuTarget};
+use windtunnel_player::what_if::{ChangeableThing, MenuChoice, MenuRow};
 
 use super::slide::styled_words;
 use crate::actions::names::named_phrase;
@@ -109,7 +109,7 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
             view! { <span class="quiet" translate="no">{only.label.clone()}</span> }.into_any()
         }
         several => {
-            let option = |(n, target): (usize, &MenuTarget)| {
+            let option = |(n, target): (usize, &ChangeableThing)| {
                 view! { <option value=n.to_string()>{target.label.clone()}</option> }
             };
             let choose = move |event| chosen.set(event_target_value(&event).parse().unwrap_or(0));

@@ -6,7 +6,7 @@ use windtunnel_text::count;
 
 use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::toggles::Disclosure;
 use crate::widgets::translation::{phrase, replaced};
@@ -19,7 +19,9 @@ const MAX_UNFOLDED_REMARKS: usize = 2;
 pub(crate) fn Scoreboard() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let pair = Memo::new(move |_| player.finished_comparison());
-    player.announcer.watch(Topic::Scoreboard, move || pair.read().as_ref().map(spoken_summary));
+    player
+        .announcer
+        .watch(AnnouncementPart::Scoreboard, move || pair.read().as_ref().map(spoken_summary));
     view! {
         <div class="scoreboard-place">
             {replaced(move || pair.get().map(|pair| board(player, pair)))}

@@ -11,7 +11,7 @@ use windtunnel_player::what_if::{AnswerModel, Still, WhatIf};
 use super::outcomes::picture;
 use crate::browser::dom::focus_first;
 use crate::browser::focus;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::state::viewport::presentation_zoom;
 use crate::widgets::translation::{phrase, replaced};
@@ -27,14 +27,14 @@ pub(crate) fn PreparedSlide() -> impl IntoView {
         Some(before) if slide.read().is_some() => before.clone(),
         _ => talk_lang.get(),
     });
-    player.announcer.watch(Topic::WhatIf, move || {
+    player.announcer.watch(AnnouncementPart::WhatIf, move || {
         let slide = slide.get()?;
         let Some(answer) = slide.answer else { return Some(plain(&slide.question)) };
         Some(answer.text.map_or_else(|_| NOT_TRUE.to_owned(), |words| plain(&words)))
     });
     Effect::new(move |was_shown: Option<bool>| {
         let is_shown = slide.read().is_some();
-        player.announcer.only_topic.set_value(is_shown.then_some(Topic::WhatIf));
+        player.announcer.only_topic.set_value(is_shown.then_some(AnnouncementPart::WhatIf));
         if is_shown {
             request_animation_frame(|| focus_first(".prepared h2"));
         } else if was_shown == Some(true) {

@@ -7,7 +7,7 @@ use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;
 use crate::browser::focus;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::phrase;
 
@@ -86,7 +86,7 @@ pub(crate) fn RunSwitch() -> impl IntoView {
 
 /// Announces which run is on the stage, since both may have the same caption.
 fn announce_shown_run(player: PlayerHandle) {
-    player.announcer.watch(Topic::ShownRun, move || {
+    player.announcer.watch(AnnouncementPart::ShownRun, move || {
         let what_if = player.what_if.read();
         if what_if.slide.is_some() {
             return None;

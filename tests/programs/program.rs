@@ -21,7 +21,7 @@ use windtunnel_engine::world::{Input, Topology, WorkerId, World};
 use windtunnel_lesson::{Lesson, LessonStep};
 use windtunnel_model::ProgramView;
 use windtunnel_model::lesson::{TestState, WordsView};
-use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, Source};
+use windtunnel_player::{LessonStart, Player, PlayerCommand, ProgramCommand, SessionSource};
 use windtunnel_testing::worlds;
 
 /// The screen time of a tick, in milliseconds.
@@ -109,7 +109,7 @@ fn open(name: &str) -> Result<Player, Box<dyn Error>> {
     let has_exercise =
         |step: &LessonStep| step.items.iter().any(|item| item.part.exercise().is_some());
     let step = lesson.steps.iter().position(has_exercise).ok_or("the lesson has no exercise")?;
-    Ok(Player::open(Source::Lesson(Arc::new(lesson), LessonStart::Step(step)))?)
+    Ok(Player::open(SessionSource::Lesson(Arc::new(lesson), LessonStart::Step(step)))?)
 }
 
 fn execute(player: &mut Player, command: Command) {

@@ -4,7 +4,7 @@ use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::nats::protocol::ServerOp;
 use windtunnel_engine::server::ServerSettings;
 use windtunnel_engine::world::Topology;
-use windtunnel_model::ActionKind;
+use windtunnel_model::InspectorActionKind;
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_query::Entity;
 
@@ -101,5 +101,7 @@ fn a_lame_duck_without_clients_exits_at_once_and_the_page_offers_its_restart() {
     player.dispatch(PlayerCommand::Select(Some(server)));
     let model = player.view_model();
     let mut actions = model.inspection.iter().flat_map(|of| &of.actions);
-    assert!(actions.any(|action| action.kind == ActionKind::Restart && action.kind.heals()));
+    assert!(
+        actions.any(|action| action.kind == InspectorActionKind::Restart && action.kind.heals())
+    );
 }

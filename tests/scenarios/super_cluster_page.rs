@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{ClusterId, World};
-use windtunnel_model::{LinkKind, LinkLine, LinkState, Stage};
+use windtunnel_model::{LinkLine, LinkLineKind, LinkState, Stage};
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_query::Entity;
 use windtunnel_testing::worlds;
@@ -32,7 +32,7 @@ fn enter(player: &mut Player, line: &str) -> String {
 }
 
 fn gateways(stage: &Stage) -> Vec<&LinkLine> {
-    stage.links.iter().filter(|link| link.kind == LinkKind::Gateway).collect()
+    stage.links.iter().filter(|link| link.kind == LinkLineKind::Gateway).collect()
 }
 
 #[test]

@@ -10,7 +10,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClusterId, Topology, World};
 use windtunnel_lesson::Lesson;
-use windtunnel_model::{LayoutHints, LinkKind};
+use windtunnel_model::{LayoutHints, LinkLineKind};
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_testing::read_content;
 
@@ -228,7 +228,7 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
         assert!(stage.clusters.iter().all(|c| c.fold.folded));
         assert_eq!(stage.stream_rows.len(), 20, "a line for every stream");
         assert_eq!(stage.servers.len(), 10);
-        let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).collect();
+        let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkLineKind::Leaf).collect();
         assert_eq!(leafs.len(), 3, "one line from each region to the hub");
         assert!(leafs.iter().all(|line| line.connected && line.bundled.len() == 2));
         assert_eq!(stage.links.len(), 3, "nothing of what is inside");
@@ -245,7 +245,7 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
     let stage = player.view_model().stage;
     let folded: Vec<bool> = stage.clusters.iter().map(|c| c.fold.folded).collect();
     assert_eq!(folded, [true, false, true, true]);
-    let leafs = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).count();
+    let leafs = stage.links.iter().filter(|l| l.kind == LinkLineKind::Leaf).count();
     assert_eq!(leafs, 3, "still one line to the folded hub");
     player.dispatch(PlayerCommand::Fold(ClusterId(1)));
     assert!(player.view_model().stage.clusters[1].fold.folded);

@@ -20,7 +20,7 @@ use windtunnel_testing::seeds::are_default;
 
 use crate::cluster::{one_cluster, store};
 use crate::faults::LOSSY;
-use crate::linearizable::{Answer, Kind, Op as CheckedOp, is_linearizable};
+use crate::linearizable::{KeyOperation, KnownResult, Op as CheckedOp, is_linearizable};
 use crate::plan::Plan;
 use crate::seeds::{run_all, seeds};
 use crate::storm::Storm;
@@ -33,14 +33,14 @@ const WATCHER: &str = "reader";
 /// The number of steps before all is healed.
 const ACTIONS: u32 = 150;
 
-fn op(begin: u64, end: u64, kind: Kind, answer: Answer) -> CheckedOp {
+fn op(begin: u64, end: u64, kind: KeyOperation, answer: KnownResult) -> CheckedOp {
     CheckedOp { begin, end, kind, answer }
 }
 
 #[test]
 fn the_checker_accepts_only_linearizable_histories() {
-    use Answer::{Done as Ok, Refused, Unknown};
-    use Kind::{Create, Delete, Put, Read, Update};
+    use KeyOperation::{Create, Delete, Put, Read, Update};
+    use KnownResult::{Done as Ok, Refused, Unknown};
     let valid: &[&[CheckedOp]] = &[
         &[],
         &[op(0, 1, Create, Ok(1)), op(2, 3, Update(1), Ok(2)), op(4, 5, Read, Ok(2))],
@@ -94,7 +94,7 @@ struct WriterOp {
     begin: u64,
     end: u64,
     key: &'static str,
-    kind: Kind,
+    kind: KeyOperation,
     value: String,
     outcome: Option<CallOutcome>,
 }
@@ -141,23 +141,29 @@ impl Writers {
         let value = format!("{writer}-{}", self.started.len());
         let last = self.seen.get(&(writer, key)).copied().unwrap_or(0);
         let kind = match self.storm.rng.below(20) {
-            0..=9 if last > 0 => Kind::Update(last),
-            10..=11 if last > 0 => Kind::Delete(last),
-            12..=13 => Kind::Put,
-            14..=15 => Kind::Create,
-            _ => Kind::Read,
+            0..=9 if last > 0 => KeyOperation::Update(last),
+            10..=11 if last > 0 => KeyOperation::Delete(last),
+            12..=13 => KeyOperation::Put,
+            14..=15 => KeyOperation::Create,
+            _ => KeyOperation::Read,
         };
         self.start_op(writer, key, kind, value);
     }
 
-    fn start_op(&mut self, writer: &'static str, key: &'static str, kind: Kind, value: String) {
+    fn start_op(
+        &mut self,
+        writer: &'static str,
+        key: &'static str,
+        kind: KeyOperation,
+        value: String,
+    ) {
         let op = |act| Op::key(act, BUCKET, key).value(&value);
         let op = match kind {
-            Kind::Update(last) => op(OpKind::Update).revision(last),
-            Kind::Delete(last) => op(OpKind::Delete).revision(last),
-            Kind::Put => op(OpKind::Put),
-            Kind::Create => op(OpKind::Create),
-            Kind::Read => op(OpKind::Get),
+            KeyOperation::Update(last) => op(OpKind::Update).revision(last),
+            KeyOperation::Delete(last) => op(OpKind::Delete).revision(last),
+            KeyOperation::Put => op(OpKind::Put),
+            KeyOperation::Create => op(OpKind::Create),
+            KeyOperation::Read => op(OpKind::Get),
         };
         let id = self.storm.cluster.state_of(writer).next_op();
         let begin = self.storm.cluster.world.now().nanos();
@@ -188,7 +194,7 @@ impl Writers {
                     CallOutcome::Kv(Ok(KvResult::Entry(entry))) => (entry.revision, entry.text()),
                     _ => continue,
                 };
-                let live = !matches!(started.kind, Kind::Delete(_));
+                let live = !matches!(started.kind, KeyOperation::Delete(_));
                 self.seen.insert((started.writer, started.key), if live { revision } else { 0 });
                 self.revisions.insert(value, revision);
             }
@@ -228,17 +234,17 @@ impl Writers {
         let answer = match started.outcome.as_ref() {
             // Only the final reads, which have the value "end", must be up to date.
             Some(CallOutcome::Kv(Ok(KvResult::Entry(entry)))) if started.value == "end" => {
-                Answer::Done(entry.revision)
+                KnownResult::Done(entry.revision)
             }
             Some(CallOutcome::Kv(Err(KvError::KeyNotFound))) if started.value == "end" => {
-                Answer::Done(0)
+                KnownResult::Done(0)
             }
-            _ if started.kind == Kind::Read => return None,
-            Some(CallOutcome::Kv(Ok(KvResult::Revision(revision)))) => Answer::Done(*revision),
+            _ if started.kind == KeyOperation::Read => return None,
+            Some(CallOutcome::Kv(Ok(KvResult::Revision(revision)))) => KnownResult::Done(*revision),
             Some(CallOutcome::Kv(Err(KvError::WrongLast(_) | KvError::Exists(_)))) => {
-                Answer::Refused
+                KnownResult::Refused
             }
-            _ => Answer::Unknown(self.revisions.get(&started.value).copied()),
+            _ => KnownResult::Unknown(self.revisions.get(&started.value).copied()),
         };
         Some(CheckedOp { begin: started.begin, end: started.end, kind: started.kind, answer })
     }
@@ -284,12 +290,12 @@ impl Writers {
         self.storm.restore_links();
         self.run_for(Span::secs(30))?;
         for key in KEYS {
-            self.start_op("w2", key, Kind::Read, "end".to_owned());
+            self.start_op("w2", key, KeyOperation::Read, "end".to_owned());
             self.run_for(Span::secs(6))?;
         }
         let values = self.resolve_unknown_results();
         let is_refused = |started: &&WriterOp| {
-            self.to_checked_op(started).is_some_and(|done| done.answer == Answer::Refused)
+            self.to_checked_op(started).is_some_and(|done| done.answer == KnownResult::Refused)
         };
         for started in self.started.iter().filter(is_refused) {
             assert!(
@@ -311,8 +317,8 @@ impl Writers {
 fn compare_and_set_is_linearizable_whatever_breaks() {
     let seeds = seeds(0..60, &[]);
     let ops = run_all(&seeds, Writers::new, Writers::run).concat();
-    let done = ops.iter().filter(|op| matches!(op.answer, Answer::Done(_))).count();
-    let refused = ops.iter().filter(|op| op.answer == Answer::Refused).count();
+    let done = ops.iter().filter(|op| matches!(op.answer, KnownResult::Done(_))).count();
+    let refused = ops.iter().filter(|op| op.answer == KnownResult::Refused).count();
     let unknown = ops.len() - done - refused;
     // Writers that get nothing through, or never conflict, would prove nothing.
     let count = seeds.len();

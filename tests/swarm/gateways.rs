@@ -93,7 +93,7 @@ fn every_world_with_gateways_survives_its_faults() {
         };
         let before = homes(storm);
         storm.run()?;
-        recount::check(&storm.cluster.world, recount::Loss::Forbidden);
+        recount::check(&storm.cluster.world, recount::PossibleLoss::Forbidden);
         let moved = homes(storm).iter().filter(|home| !before.contains(home)).count();
         Ok((storm.acknowledged(), moved))
     });
@@ -113,6 +113,6 @@ fn every_world_with_gateways_recovers_from_anything() {
     run_all(&seeds(0..SEEDS / 2, UNRESTRAINED_REGRESSION_SEEDS), begin, |storm| {
         storm.run_unrestrained()?;
         storm.cluster.world.run_idle(Span::secs(30));
-        Ok(recount::check(&storm.cluster.world, recount::Loss::Allowed))
+        Ok(recount::check(&storm.cluster.world, recount::PossibleLoss::Allowed))
     });
 }

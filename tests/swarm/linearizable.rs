@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 /// An operation on the key. A revision is the sequence of its message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum KeyOperation {
     /// Puts a value, whatever the revision.
     Put,
     /// Puts a value if this is still the last revision.
@@ -23,7 +23,7 @@ pub(crate) enum Kind {
 
 /// The known result of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(crate) enum KnownResult {
     /// It succeeded, and the key now has this revision; for a read, the key had it (0: no value).
     Done(u64),
     /// It was refused.
@@ -40,9 +40,9 @@ pub(crate) struct Op {
     /// Its end; without a meaning if there is no answer.
     pub(crate) end: u64,
     /// The operation.
-    pub(crate) kind: Kind,
+    pub(crate) kind: KeyOperation,
     /// The result.
-    pub(crate) answer: Answer,
+    pub(crate) answer: KnownResult,
 }
 
 /// The state of the key between two operations.
@@ -56,7 +56,7 @@ struct State {
 /// Returns whether there is an order that explains all answers.
 pub(crate) fn is_linearizable(ops: &[Op]) -> bool {
     // Refused operations have no place in the order.
-    let ops: Vec<Op> = ops.iter().filter(|op| op.answer != Answer::Refused).copied().collect();
+    let ops: Vec<Op> = ops.iter().filter(|op| op.answer != KnownResult::Refused).copied().collect();
     assert!(ops.len() <= 64, "this search is for small histories");
     let nothing = State { revision: Some(0), live: false };
     search(&ops, 0, nothing, &mut BTreeSet::new())
@@ -65,7 +65,7 @@ pub(crate) fn is_linearizable(ops: &[Op]) -> bool {
 /// Tries every order of the remaining operations. Bit `n` of `done` is set if `ops[n]` already has its place.
 fn search(ops: &[Op], done: u64, state: State, seen: &mut BTreeSet<(u64, State)>) -> bool {
     let is_remaining = |n: &usize| done & 1 << n == 0;
-    let is_certain = |op: &Op| matches!(op.answer, Answer::Done(_));
+    let is_certain = |op: &Op| matches!(op.answer, KnownResult::Done(_));
     if !(0..ops.len()).filter(is_remaining).any(|n| is_certain(&ops[n])) {
         return true;
     }
@@ -91,15 +91,15 @@ fn search(ops: &[Op], done: u64, state: State, seen: &mut BTreeSet<(u64, State)>
 fn state_after(state: State, op: &Op) -> Option<State> {
     let is_last_revision = |wanted: u64| state.revision == Some(wanted);
     let revision = match op.answer {
-        Answer::Done(revision) => Some(revision),
-        Answer::Unknown(revision) => revision,
-        Answer::Refused => return None,
+        KnownResult::Done(revision) => Some(revision),
+        KnownResult::Unknown(revision) => revision,
+        KnownResult::Refused => return None,
     };
     let possible = match op.kind {
-        Kind::Put => true,
-        Kind::Update(wanted) | Kind::Delete(wanted) => is_last_revision(wanted),
-        Kind::Create => !state.live,
-        Kind::Read => {
+        KeyOperation::Put => true,
+        KeyOperation::Update(wanted) | KeyOperation::Delete(wanted) => is_last_revision(wanted),
+        KeyOperation::Create => !state.live,
+        KeyOperation::Read => {
             let seen = if state.live { state.revision } else { Some(0) };
             return (seen == revision).then_some(state);
         }
@@ -109,6 +109,6 @@ fn state_after(state: State, op: &Op) -> Option<State> {
         (Some(before), Some(now)) => now > before,
         _ => true,
     };
-    let live = !matches!(op.kind, Kind::Delete(_));
+    let live = !matches!(op.kind, KeyOperation::Delete(_));
     (possible && grows).then_some(State { revision, live })
 }

@@ -81,7 +81,7 @@ fn every_world_recovers_from_anything() {
             // Publishes that are still under way get their answers.
             storm.cluster.world.run_idle(Span::secs(30));
             Ok((
-                recount::check(&storm.cluster.world, recount::Loss::Allowed),
+                recount::check(&storm.cluster.world, recount::PossibleLoss::Allowed),
                 std::mem::take(&mut storm.reasons),
             ))
         });
@@ -98,7 +98,7 @@ fn every_world_of_the_swarm_survives_its_faults() {
     let seeds = seeds(0..SEEDS, REGRESSION_SEEDS);
     let sums = run_all(&seeds, begin, |storm| {
         storm.run()?;
-        let recount = recount::check(&storm.cluster.world, recount::Loss::Forbidden);
+        let recount = recount::check(&storm.cluster.world, recount::PossibleLoss::Forbidden);
         Ok((storm.acknowledged(), storm.tasks.count(), storm.faults.times.clone(), recount))
     });
     let (acknowledged, answered, times, recounts): (Vec<_>, Vec<_>, Vec<_>, Vec<_>) =
@@ -183,7 +183,7 @@ fn results_that_miss_a_message_are_found() {
     let before = storm.cluster.world.results();
     storm.load();
     storm.settle().unwrap();
-    let recount = Recount::new(&storm.cluster.world, recount::Loss::Forbidden);
+    let recount = Recount::new(&storm.cluster.world, recount::PossibleLoss::Forbidden);
     assert_eq!(recount.differences(&storm.cluster.world.results()), [""; 0]);
     assert!(
         recount

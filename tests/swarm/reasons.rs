@@ -11,7 +11,7 @@ use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::nats::{Delivery, NO_RESPONDERS};
 use windtunnel_engine::server::Frame;
-use windtunnel_engine::world::results::{Reason, Request};
+use windtunnel_engine::world::results::{OutcomeReason, Request};
 use windtunnel_engine::world::{
     ConsumerView, EventKind, MessageRef, MessageStatus, StreamReader, StreamView, World,
 };
@@ -83,8 +83,10 @@ impl Reasons {
             let requests = world.traffic_of(app).into_iter().flat_map(|it| &it.requests);
             for request in requests.filter(|it| has_failed(it)) {
                 assert!(request.reason.is_some(), "{} has no reason: {request:?}", world.name(app));
-                let has_cause =
-                    !matches!(request.reason, Some(Reason::Stranded { slow_disk: None, .. }));
+                let has_cause = !matches!(
+                    request.reason,
+                    Some(OutcomeReason::Stranded { slow_disk: None, .. })
+                );
                 self.failures.insert(request.event, has_cause);
             }
         }

@@ -145,7 +145,7 @@ async fn apply_fault(bridge: &Rc<Bridge>, kind: &str, args: &[String]) -> Result
 async fn apply_console_fault(bridge: &Rc<Bridge>, line: &str) -> Result<()> {
     let parsed = console::parse(line)?;
     let console::Parsed::Run(parsed) = parsed else { bail!("{line:?} does nothing") };
-    let fault = console::Change::read(&parsed)
+    let fault = console::WorldChange::read(&parsed)
         .with_context(|| format!("{line:?} does nothing"))?
         .map_err(Error::msg)?;
     let inputs = fault.inputs(bridge.engine.borrow().world()).map_err(Error::msg)?;

@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::server::{JetStreamSettings, ServerSettings};
 
-use super::conf::{self, ConfEntry, Value};
+use super::conf::{self, ConfEntry, ConfValue};
 use super::listener::DEFAULT_HOST;
 use super::unsupported;
 
@@ -126,8 +126,8 @@ impl Options {
 
     fn apply_jetstream(&mut self, entry: &ConfEntry) -> Result<()> {
         match &entry.value {
-            Value::Bool(on) => self.jetstream = *on,
-            Value::Text(text) => match text.to_ascii_lowercase().as_str() {
+            ConfValue::Bool(on) => self.jetstream = *on,
+            ConfValue::Text(text) => match text.to_ascii_lowercase().as_str() {
                 "enabled" | "enable" => self.jetstream = true,
                 "disabled" | "disable" => self.jetstream = false,
                 other => {
@@ -135,7 +135,7 @@ impl Options {
                     return Err(entry.error(what));
                 }
             },
-            Value::Block(inner) => {
+            ConfValue::Block(inner) => {
                 self.jetstream = true;
                 for entry in inner {
                     self.apply_jetstream_entry(entry)?;
@@ -176,15 +176,15 @@ impl Options {
     }
 
     fn apply_jetstream_limits(&mut self, entry: &ConfEntry) -> Result<()> {
-        let Value::Block(inner) = &entry.value else {
+        let ConfValue::Block(inner) = &entry.value else {
             return Err(entry.error("\"limits\" wants a block"));
         };
         for entry in inner {
             match entry.key.as_str() {
                 "default_max_consumers" => match entry.value {
                     // 0 keeps the default, and -1 means no limit.
-                    Value::Int(0) => {}
-                    Value::Int(-1) => self.js.default_max_consumers = -1,
+                    ConfValue::Int(0) => {}
+                    ConfValue::Int(-1) => self.js.default_max_consumers = -1,
                     _ => self.js.default_max_consumers = entry.number(i64::MAX)?,
                 },
                 _ => self.notices.extend(unsupported::check_entry("limits", entry)?),
@@ -214,7 +214,7 @@ mod tests {
     use std::fs;
 
     use windtunnel_engine::world::{Topology, World};
-    use windtunnel_testing::fuzzer::Target;
+    use windtunnel_testing::fuzzer::FuzzTarget;
 
     use super::super::conf::tests::read_text;
     use super::*;
@@ -322,6 +322,6 @@ mod tests {
         let files = concat!(env!("CARGO_WORKSPACE_DIR"), "/tests/scenarios/fuzz/conf");
         let files =
             fs::read_dir(files).unwrap().map(|file| fs::read(file.unwrap().path()).unwrap());
-        Target { name: "config", samples: files.collect(), cases: 400, run: &run }.fuzz();
+        FuzzTarget { name: "config", samples: files.collect(), cases: 400, run: &run }.fuzz();
     }
 }

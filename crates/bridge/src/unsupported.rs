@@ -3,7 +3,7 @@
 
 use anyhow::Result;
 
-use super::conf::{ConfEntry, Value};
+use super::conf::{ConfEntry, ConfValue};
 
 /// The treatment of an option.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -208,10 +208,10 @@ pub(crate) fn check_entry(block: &str, entry: &ConfEntry) -> Result<Option<Strin
     };
     match (kind, &entry.value) {
         (Refused(advice), _) => return Err(entry.error(refusal(key, advice))),
-        (Tuning | Listener, Value::Block(inner)) => {
+        (Tuning | Listener, ConfValue::Block(inner)) => {
             inner.iter().try_for_each(|inner| check_entry(key, inner).map(drop))?;
         }
-        (Labels, Value::Block(inner)) => inner.iter().try_for_each(reject_blocks)?,
+        (Labels, ConfValue::Block(inner)) => inner.iter().try_for_each(reject_blocks)?,
         (Labels | Listener, _) => return Err(entry.error(format!("{key:?} wants a block"))),
         (Tuning, _) => reject_blocks(entry)?,
     }
@@ -223,10 +223,10 @@ pub(crate) fn check_entry(block: &str, entry: &ConfEntry) -> Result<Option<Strin
 
 /// Fails if a value has a block in it, where a setting could hide from the checks.
 fn reject_blocks(entry: &ConfEntry) -> Result<()> {
-    fn has_block(value: &Value) -> bool {
+    fn has_block(value: &ConfValue) -> bool {
         match value {
-            Value::Block(_) => true,
-            Value::List(items) => items.iter().any(has_block),
+            ConfValue::Block(_) => true,
+            ConfValue::List(items) => items.iter().any(has_block),
             _ => false,
         }
     }

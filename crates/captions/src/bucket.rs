@@ -11,7 +11,7 @@ use windtunnel_engine::world::results::Past;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::format::size;
 use windtunnel_query::stores::bucket;
-use windtunnel_query::stores::bucket::Loss;
+use windtunnel_query::stores::bucket::RefusedUpdate;
 use windtunnel_text::count;
 
 /// Adds the meaning of a publish, to follow the client's name: " puts config/db.host". Returns the unchanged
@@ -127,7 +127,7 @@ pub(crate) fn lost(
     out: CaptionBuilder,
     event: &Event,
 ) -> Result<CaptionBuilder, CaptionBuilder> {
-    let Some(loss) = Loss::from_event(past, event) else { return Err(out) };
+    let Some(loss) = RefusedUpdate::from_event(past, event) else { return Err(out) };
     let name =
         SubjectKind::parse(&loss.subject).map_or_else(|| loss.subject.clone(), |kind| kind.text());
     let out = out.fault().process(past, loss.by).text(" cannot write ").code(&name);

@@ -3,7 +3,7 @@
 use windtunnel_engine::kernel::{EventId, EventKind};
 use windtunnel_engine::world::results::Past;
 use windtunnel_engine::world::{Event, Note};
-use windtunnel_model::Reason;
+use windtunnel_model::CauseStep;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_query::Entity;
 use windtunnel_query::events::causes::causes;
@@ -15,7 +15,7 @@ const MAX_CAUSES: usize = 40;
 
 /// Returns the chain of causes of an event, the event itself first. An arrival and its sending are listed
 /// once, as the sending, except at the very beginning of the chain.
-pub fn why(past: Past<'_>, event: EventId) -> Vec<Reason> {
+pub fn why(past: Past<'_>, event: EventId) -> Vec<CauseStep> {
     let mut events = causes(past, event).filter(|it| it.id == event || !is_redundant(it));
     let mut reasons: Vec<_> = events.by_ref().take(MAX_CAUSES).map(|it| reason(past, it)).collect();
     let left_out = events.count();
@@ -38,9 +38,9 @@ fn is_redundant(event: &Event) -> bool {
         )
 }
 
-fn reason(past: Past<'_>, event: &Event) -> Reason {
+fn reason(past: Past<'_>, event: &Event) -> CauseStep {
     let caption = crate::event(past, event);
-    Reason {
+    CauseStep {
         entity: Entity::Event(event.id),
         at: seconds(event.at, true),
         text: caption.text(),

@@ -2,7 +2,7 @@
 
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
-use windtunnel_engine::jetstream::sourcing::Kind;
+use windtunnel_engine::jetstream::sourcing::SourcingKind;
 use windtunnel_engine::kernel::{EventKind, ProcId};
 use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::server::{self, Frame, GatewayOp, LeafOp, Removal, RemovedMessage, RouteOp};
@@ -153,8 +153,11 @@ pub(crate) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             super::consumer::note(past, event, stream, consumer, what)
         }
         Note::Sourcing { stream, origin, kind, what, .. } => {
-            let behalf =
-                if *kind == Kind::Mirror { ", on behalf of mirror " } else { ", on behalf of " };
+            let behalf = if *kind == SourcingKind::Mirror {
+                ", on behalf of mirror "
+            } else {
+                ", on behalf of "
+            };
             let out = in_stream(behalf, stream).text(", ");
             super::sourcing::note(out, origin, *kind, what)
         }

@@ -1,6 +1,6 @@
 //! Sentences for the notes of servers about mirrors and sources.
 
-use windtunnel_engine::jetstream::sourcing::Kind;
+use windtunnel_engine::jetstream::sourcing::SourcingKind;
 use windtunnel_engine::server::SourcingNote;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::Class;
@@ -9,7 +9,7 @@ use windtunnel_model::traffic_class::Class;
 pub(crate) fn note(
     out: CaptionBuilder,
     origin: &str,
-    kind: Kind,
+    kind: SourcingKind,
     what: &SourcingNote,
 ) -> CaptionBuilder {
     match what {
@@ -48,8 +48,8 @@ pub(crate) fn note(
             let out = out.class(Class::Deliver).text("copies ");
             let out = out.text(&format!("sequence {seq} of ")).code(origin);
             out.text(match kind {
-                Kind::Mirror => ", which keeps its sequence and timestamp",
-                Kind::Source => ", which gets a new sequence here",
+                SourcingKind::Mirror => ", which keeps its sequence and timestamp",
+                SourcingKind::Source => ", which gets a new sequence here",
             })
         }
         SourcingNote::Duplicate { seq } => out

@@ -5,7 +5,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::{LinkSpec, ProcState, Ratio, Span};
 use windtunnel_engine::nats::time::parse_duration;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::faults::{CRASH, LOSE_DISK, Target, ValueKind, partition};
+use windtunnel_engine::world::faults::{CRASH, FaultTarget, LOSE_DISK, ValueKind, partition};
 use windtunnel_engine::world::{ClientSpec, ClusterId, Fault, FaultKind, Input, World};
 
 use super::format::percent;
@@ -15,7 +15,7 @@ use super::new_app::new_app;
 
 /// A change of a world.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Change {
+pub enum WorldChange {
     /// An input that does not depend on the world's state.
     Input(Input),
     /// A fault that hits the server that leads a stream at that moment.
@@ -79,7 +79,7 @@ pub struct LinkChange {
     pub bandwidth: Option<u64>,
 }
 
-impl Change {
+impl WorldChange {
     /// Returns the change that a line asks for, or `None` if the line is another kind of command.
     ///
     /// # Errors
@@ -117,14 +117,14 @@ impl Change {
         let is_switch_on =
             kind.value_kind.switch().is_some_and(|switch| invocation.is_on(switch.name));
         let mut fault = match kind.target {
-            Target::Sides => {
+            FaultTarget::Sides => {
                 let sides = words.iter().map(|side| side.split(',').map(str::to_owned).collect());
                 return Ok(Self::Input(Input::Fault(partition(
                     &sides.collect::<Vec<_>>(),
                     is_switch_on,
                 ))));
             }
-            Target::Link | Target::Direction => kind.fault(words, 0),
+            FaultTarget::Link | FaultTarget::Direction => kind.fault(words, 0),
             _ => kind.fault(words.into_iter().take(1).collect(), 0),
         };
         let second_arg = invocation.arg(1);
@@ -138,7 +138,7 @@ impl Change {
             }
             ValueKind::Stream => fault.stream = second_arg.map(str::to_owned),
         }
-        if matches!(kind.target, Target::Process | Target::Server) {
+        if matches!(kind.target, FaultTarget::Process | FaultTarget::Server) {
             match (fault.target_name(), second_arg) {
                 ("leader", Some(path)) => {
                     return Ok(Self::on_leader(fault, path, invocation.domain()));

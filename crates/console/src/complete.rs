@@ -3,8 +3,8 @@
 use windtunnel_engine::client::object::name::bucket_of;
 use windtunnel_samples::shell;
 
-use super::commands::{Command, Flag, Kind, NATS};
-use super::facts::Facts;
+use super::commands::{ArgumentKind, Command, Flag, NATS};
+use super::facts::WorldNames;
 use super::parse::split_prompt;
 
 /// The possible completions of a line.
@@ -36,7 +36,7 @@ impl Completion {
 }
 
 /// Completes the end of a line.
-pub(crate) fn complete(line: &str, facts: &Facts) -> Completion {
+pub(crate) fn complete(line: &str, facts: &WorldNames) -> Completion {
     let (start, earlier_words) = split_last_word(line);
     let word = &line[start..];
     let (_, words) = split_prompt(&earlier_words);
@@ -59,15 +59,18 @@ pub(crate) fn complete(line: &str, facts: &Facts) -> Completion {
         && let Some((name, value)) = word.split_once('=')
     {
         let flag = position.flags().find(|flag| format!("--{}", flag.name) == name);
-        let kind = flag.map_or(Kind::Text, |flag| flag.kind);
+        let kind = flag.map_or(ArgumentKind::Text, |flag| flag.kind);
         value_options(kind, value, &format!("{name}="), &position, facts)
     } else if word.starts_with('-') {
         flag_options(&position, word)
     } else if position.command.subs.is_empty() {
-        let kind =
-            position.command.args.get(position.args.len()).map_or(Kind::Text, |arg| arg.kind);
+        let kind = position
+            .command
+            .args
+            .get(position.args.len())
+            .map_or(ArgumentKind::Text, |arg| arg.kind);
         match kind {
-            Kind::Command => command_options(&NATS, word),
+            ArgumentKind::Command => command_options(&NATS, word),
             kind => value_options(kind, unquoted, &prefix, &position, facts),
         }
     } else {
@@ -174,7 +177,7 @@ fn flag_options(position: &CommandPosition, word: &str) -> Vec<String> {
     for flag in offered {
         let end = if flag.is_switch() { ' ' } else { '=' };
         options.push(format!("--{}{end}", flag.name));
-        if flag.kind == Kind::Negatable && word.starts_with("--n") {
+        if flag.kind == ArgumentKind::Negatable && word.starts_with("--n") {
             options.push(format!("--no-{} ", flag.name));
         }
     }
@@ -183,24 +186,24 @@ fn flag_options(position: &CommandPosition, word: &str) -> Vec<String> {
 
 /// Returns the known values of a kind. `args` are the arguments in front of it, and `word` is its beginning.
 pub(super) fn known_values<'f>(
-    kind: Kind,
+    kind: ArgumentKind,
     word: &str,
     args: &[String],
-    facts: &'f Facts,
+    facts: &'f WorldNames,
 ) -> Vec<&'f str> {
     let mut found: Vec<&'f str> = Vec::new();
     let first_arg = args.first().map_or("", String::as_str);
     for stream in &facts.streams {
         let name = stream.name.as_str();
         match kind {
-            Kind::Stream | Kind::Origin => found.push(name),
-            Kind::LedStream if first_arg == "leader" => found.push(name),
-            Kind::Bucket => found.extend(name.strip_prefix("KV_")),
-            Kind::Store => found.extend(bucket_of(name)),
-            Kind::Key if name.strip_prefix("KV_") == Some(first_arg) => {
+            ArgumentKind::Stream | ArgumentKind::Origin => found.push(name),
+            ArgumentKind::LedStream if first_arg == "leader" => found.push(name),
+            ArgumentKind::Bucket => found.extend(name.strip_prefix("KV_")),
+            ArgumentKind::Store => found.extend(bucket_of(name)),
+            ArgumentKind::Key if name.strip_prefix("KV_") == Some(first_arg) => {
                 push_all(&mut found, &stream.keys)
             }
-            Kind::Subject | Kind::Pattern | Kind::Subjects => {
+            ArgumentKind::Subject | ArgumentKind::Pattern | ArgumentKind::Subjects => {
                 push_all(&mut found, &stream.subjects)
             }
             _ => {}
@@ -208,14 +211,16 @@ pub(super) fn known_values<'f>(
     }
     for process in &facts.processes {
         match kind {
-            Kind::Member(_) | Kind::Machine if process.contains('/') => found.push(process),
-            Kind::Side | Kind::End(_) => found.push(process),
+            ArgumentKind::Member(_) | ArgumentKind::Machine if process.contains('/') => {
+                found.push(process)
+            }
+            ArgumentKind::Side | ArgumentKind::End(_) => found.push(process),
             _ => {}
         }
     }
     match kind {
-        Kind::OneOf(words) | Kind::Member(words) => found.extend_from_slice(words),
-        Kind::Consumer => {
+        ArgumentKind::OneOf(words) | ArgumentKind::Member(words) => found.extend_from_slice(words),
+        ArgumentKind::Consumer => {
             let is_known_stream = facts.streams.iter().any(|stream| stream.name == first_arg);
             for consumer in &facts.consumers {
                 if !is_known_stream || consumer.stream == first_arg {
@@ -223,34 +228,36 @@ pub(super) fn known_values<'f>(
                 }
             }
         }
-        Kind::Object => {
+        ArgumentKind::Object => {
             for (store, name) in &facts.objects {
                 if store == first_arg && !name.contains([' ', '\'', '"']) {
                     found.push(name);
                 }
             }
         }
-        Kind::Server | Kind::Token => {
+        ArgumentKind::Server | ArgumentKind::Token => {
             push_all(
                 &mut found,
-                if kind == Kind::Server { &facts.servers } else { &facts.domains },
+                if kind == ArgumentKind::Server { &facts.servers } else { &facts.domains },
             );
             found.dedup();
         }
-        Kind::File => push_all(&mut found, &facts.files),
-        Kind::Client => push_all(&mut found, &facts.clients),
-        Kind::Subject | Kind::Pattern | Kind::Subjects => push_all(&mut found, &facts.subjects),
-        Kind::Cluster | Kind::Machine => push_all(&mut found, &facts.clusters),
-        Kind::Side => {
+        ArgumentKind::File => push_all(&mut found, &facts.files),
+        ArgumentKind::Client => push_all(&mut found, &facts.clients),
+        ArgumentKind::Subject | ArgumentKind::Pattern | ArgumentKind::Subjects => {
+            push_all(&mut found, &facts.subjects)
+        }
+        ArgumentKind::Cluster | ArgumentKind::Machine => push_all(&mut found, &facts.clusters),
+        ArgumentKind::Side => {
             push_all(&mut found, &facts.clusters);
             let listed_ends = word.rfind(',').map_or("", |comma| word.split_at(comma).0);
             found.retain(|end| !listed_ends.split(',').any(|listed| listed == *end));
         }
-        Kind::End(words) => {
+        ArgumentKind::End(words) => {
             push_all(&mut found, &facts.clusters);
             found.extend_from_slice(words);
         }
-        Kind::Command => found.extend(NATS.subs.iter().map(|sub| sub.name)),
+        ArgumentKind::Command => found.extend(NATS.subs.iter().map(|sub| sub.name)),
         _ => {}
     }
     found
@@ -263,17 +270,18 @@ fn push_all<'f>(to: &mut Vec<&'f str>, names: &'f [String]) {
 /// Returns the values that begin with a word. `prefix` is put in front of each value. It is `--flag=`, or an
 /// opening quote, which is then closed after the value.
 fn value_options(
-    kind: Kind,
+    kind: ArgumentKind,
     word: &str,
     prefix: &str,
     position: &CommandPosition,
-    facts: &Facts,
+    facts: &WorldNames,
 ) -> Vec<String> {
     let words = known_values(kind, word, &position.args, facts);
-    let is_allowed =
-        |word: &&str| kind != Kind::Subject || windtunnel_engine::nats::subject::is_literal(word);
+    let is_allowed = |word: &&str| {
+        kind != ArgumentKind::Subject || windtunnel_engine::nats::subject::is_literal(word)
+    };
     // Of several names, only the last one is completed.
-    let (earlier_names, word) = if kind == Kind::Side
+    let (earlier_names, word) = if kind == ArgumentKind::Side
         && let Some(comma) = word.rfind(',')
     {
         word.split_at(comma + 1)
@@ -292,7 +300,7 @@ mod tests {
     use super::*;
     use crate::facts::{ConsumerFacts, StreamFacts};
 
-    fn facts() -> Facts {
+    fn facts() -> WorldNames {
         let stream = |name: &str, subject: &str| StreamFacts {
             name: name.to_owned(),
             subjects: vec![subject.to_owned()],
@@ -307,7 +315,7 @@ mod tests {
             stream: stream.to_owned(),
             name: name.to_owned(),
         };
-        Facts {
+        WorldNames {
             consumers: vec![consumer("ORDERS", "billing"), consumer("OFFERS", "mailer")],
             clients: vec!["checkout".to_owned(), "cli".to_owned()],
             processes: ["us/n1", "us/n2", "checkout"].map(str::to_owned).to_vec(),
@@ -315,7 +323,7 @@ mod tests {
             servers: ["n1", "n2"].map(str::to_owned).to_vec(),
             streams: vec![stream("ORDERS", "orders.>"), stream("OFFERS", "offers"), bucket],
             subjects: vec!["orders.new".to_owned()],
-            ..Facts::default()
+            ..WorldNames::default()
         }
     }
 

@@ -141,7 +141,7 @@ impl Output {
 }
 
 /// How far a running command has got.
-pub(super) struct Progress {
+pub(super) struct CommandProgress {
     pub(super) output: Output,
     /// The time at which it continues, if it waits only for that.
     pub(super) wakes_at: Option<Time>,

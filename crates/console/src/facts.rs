@@ -2,7 +2,7 @@
 
 /// The names in a world.
 #[derive(Debug, Clone, Default)]
-pub struct Facts {
+pub struct WorldNames {
     /// The applications by name.
     pub clients: Vec<String>,
     /// The servers, as `cluster/server`, and the apps.

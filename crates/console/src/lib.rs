@@ -12,7 +12,7 @@
 //! inputs, which its caller applies.
 //!
 //! Lines that begin with `fault`, `link`, `app`, `region` or `topology` are this console's own: they do what
-//! can also be clicked on the page ([`Change`]), or show the topology.
+//! can also be clicked on the page ([`WorldChange`]), or show the topology.
 //!
 //! Facts about the real CLI are those of natscli 0.4 for commands and flags (`commands/natscli.txt`), and
 //! of natscli 0.3 for the layout of its output.
@@ -55,11 +55,11 @@ mod world_facts;
 #[cfg(test)]
 mod tests;
 
-pub use change::{Change, LinkChange, NewApp, with_full_names};
+pub use change::{LinkChange, NewApp, WorldChange, with_full_names};
 pub use complete::Completion;
 pub use echo::LineBuilder;
 pub use entry::{CommandState, ConsoleEntry, Output};
-pub use facts::{Facts, StreamFacts};
+pub use facts::{StreamFacts, WorldNames};
 pub use form::Form;
 pub use format::{ibytes, parse_bytes};
 pub use growth::consequences;
@@ -72,10 +72,10 @@ pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
 pub use question::Question;
 pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
-pub use runnable::{Part, split_commands};
+pub use runnable::{TextPart, split_commands};
 pub use session::{Session, Submission, command_for};
 pub use suggest::nearest;
 pub use terminal::Terminal;
-pub use usage::{Hint, UsageError};
+pub use usage::{UsageError, UsageHint};
 pub use windtunnel_samples::shell::quote;
 pub use world_facts::{domain, facts, origin};

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Span, Time};
 use windtunnel_engine::world::faults::TAKE_OVER;
 use windtunnel_engine::world::{ClusterId, Input, World};
 
-use super::entry::{CommandState, EntryKind, Output, Progress};
+use super::entry::{CommandProgress, CommandState, EntryKind, Output};
 use super::format::{clock, quoted};
 use super::handlers::{Invocation, MetaLeader};
 use super::line::Line;
@@ -28,7 +28,7 @@ pub(super) fn progress(
     old_leader: &MetaLeader,
     began: Time,
     world: &World,
-) -> Progress {
+) -> CommandProgress {
     let peers = old_leader.group_size;
     let mut lines: Vec<Line> = invocation.circumstances.notes.iter().map(Line::hint).collect();
     let request = format!(
@@ -52,7 +52,7 @@ pub(super) fn progress(
         _ => CommandState::Running,
     };
     let wakes_at = (state == CommandState::Running).then(|| began + CHECK_INTERVAL * (checks + 1));
-    Progress { output: Output::new(lines, state), wakes_at }
+    CommandProgress { output: Output::new(lines, state), wakes_at }
 }
 
 /// Returns the input that makes a successor take over, and records the current leader in the invocation.

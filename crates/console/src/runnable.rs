@@ -8,7 +8,7 @@ const PLACEHOLDERS: &[&str] =
 
 /// A part of a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Part<'a> {
+pub enum TextPart<'a> {
     /// Text that cannot be run.
     Text(&'a str),
     /// Code that cannot be run.
@@ -18,7 +18,7 @@ pub enum Part<'a> {
 }
 
 /// Splits a text into commands that can be run, other code and everything else, in order.
-pub fn split_commands(text: &str) -> Vec<Part<'_>> {
+pub fn split_commands(text: &str) -> Vec<TextPart<'_>> {
     let mut parts = Vec::new();
     let mut consumed = 0;
     let mut search_from = 0;
@@ -28,21 +28,21 @@ pub fn split_commands(text: &str) -> Vec<Part<'_>> {
         // A mark without a partner is an apostrophe.
         let Some((inner, _)) = text[search_from..].split_once(mark) else { continue };
         let code = if is_runnable(inner) {
-            Part::Command(inner)
+            TextPart::Command(inner)
         } else if mark == '`' {
-            Part::Code(inner)
+            TextPart::Code(inner)
         } else {
             continue;
         };
         if open > consumed {
-            parts.push(Part::Text(&text[consumed..open]));
+            parts.push(TextPart::Text(&text[consumed..open]));
         }
         parts.push(code);
         search_from += inner.len() + 1;
         consumed = search_from;
     }
     if consumed < text.len() {
-        parts.push(Part::Text(&text[consumed..]));
+        parts.push(TextPart::Text(&text[consumed..]));
     }
     parts
 }
@@ -55,7 +55,7 @@ fn is_runnable(line: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::Part::{Code, Command, Text};
+    use super::TextPart::{Code, Command, Text};
     use super::*;
 
     #[test]

@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{Link, LinkSpec, ProcId, Ratio};
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::{Growth, Input, LinkKind, World};
 
-use super::change::Change;
+use super::change::WorldChange;
 use super::echo::echo;
 use super::entry::{CommandState, EntryKind, Output};
 use super::format::ibytes;
@@ -25,7 +25,7 @@ pub(super) fn run(invocation: &Invocation, world: &World) -> Option<(EntryKind, 
     }
     let effects = match growth::read(invocation, world) {
         Some(growth) => growth.and_then(|growth| grow(growth, invocation.is_on("force"), world)),
-        None => Change::read(invocation)?.and_then(|change| apply(&change, world)),
+        None => WorldChange::read(invocation)?.and_then(|change| apply(&change, world)),
     };
     Some(match effects {
         Err(why) => (EntryKind::failed(why), Vec::new()),
@@ -64,14 +64,14 @@ fn grow(growth: Growth, is_confirmed: bool, world: &World) -> Result<Effects, St
 }
 
 /// Returns the inputs of a change, with hints on the effects that its line does not name.
-fn apply(change: &Change, world: &World) -> Result<Effects, String> {
+fn apply(change: &WorldChange, world: &World) -> Result<Effects, String> {
     let inputs = change.inputs(world)?;
     let lines = match change {
-        Change::Input(_) | Change::Link { .. } | Change::MoveApp(_) => Vec::new(),
-        Change::Dark { cluster, .. } if inputs.is_empty() => {
+        WorldChange::Input(_) | WorldChange::Link { .. } | WorldChange::MoveApp(_) => Vec::new(),
+        WorldChange::Dark { cluster, .. } if inputs.is_empty() => {
             vec![Line::hint(format!("All servers in {cluster} are already down."))]
         }
-        Change::Dark { .. } | Change::Leader { .. } | Change::AddApp(_) => {
+        WorldChange::Dark { .. } | WorldChange::Leader { .. } | WorldChange::AddApp(_) => {
             inputs.iter().filter_map(echo).map(Line::hint).collect()
         }
     };

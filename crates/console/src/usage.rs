@@ -6,7 +6,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::{AppSetting, SettingKind};
 use windtunnel_text::capitalized;
 
-use super::commands::{Arg, Command, Flag, Kind, NATS};
+use super::commands::{Arg, ArgumentKind, Command, Flag, NATS};
 use super::handlers::Verb;
 
 /// The most characters in one line of the help of an app's setting.
@@ -131,21 +131,21 @@ pub enum UsageError {
 
 /// The advice that follows a usage error.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Hint {
+pub enum UsageHint {
     /// The command that prints the relevant help, such as `nats help stream`.
     Help(String),
     /// Any other advice, in whole sentences.
     Text(String),
 }
 
-impl Hint {
+impl UsageHint {
     /// Creates a reference to the help of a command, given by its path without `nats`.
     fn help(path: &[&str]) -> Self {
         Self::Help([&["nats", "help"], path].concat().join(" "))
     }
 }
 
-impl fmt::Display for Hint {
+impl fmt::Display for UsageHint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Help(command) => write!(f, "See '{command}'."),
@@ -180,8 +180,8 @@ impl UsageError {
     }
 
     /// Returns a hint: what may have been meant, or where to read more.
-    pub fn hint(&self) -> Option<Hint> {
-        Some(Hint::Text(match self {
+    pub fn hint(&self) -> Option<UsageHint> {
+        Some(UsageHint::Text(match self {
             Self::UnknownCommand { near: Some(near), path, .. } => {
                 let path: Vec<&str> = path.iter().copied().chain([*near]).collect();
                 format!("Did you mean '{}{}'?", nats_prefix(path[0]), path.join(" "))
@@ -191,9 +191,9 @@ impl UsageError {
             Self::UnknownCommand { path, .. }
             | Self::NoSubcommand { path }
             | Self::UnknownFlag { path, .. }
-            | Self::MissingArgument { path, .. } => return Some(Hint::help(path)),
+            | Self::MissingArgument { path, .. } => return Some(UsageHint::help(path)),
             Self::Unexpected { path, .. } => {
-                format!("Put text with spaces in quotes. {}", Hint::help(path))
+                format!("Put text with spaces in quotes. {}", UsageHint::help(path))
             }
             Self::NotSimulated { instead, .. } if !instead.is_empty() => {
                 format!("{}.", capitalized(instead))
@@ -317,35 +317,39 @@ fn setting_help(setting: AppSetting) -> Vec<(String, String)> {
 fn flag_help(flag: &Flag) -> (String, String) {
     let short = flag.short.map_or_else(|| "    ".to_owned(), |c| format!("-{c}, "));
     let value = match flag.kind {
-        Kind::Switch | Kind::Negatable => "",
-        Kind::Number => "=NUMBER",
-        Kind::Duration => "=DURATION",
-        Kind::Bytes => "=BYTES",
-        Kind::Header => "=K:V",
-        Kind::Pair => "=K=V",
-        Kind::Stream => "=STREAM",
-        Kind::Consumer => "=CONSUMER",
-        Kind::Bucket => "=BUCKET",
-        Kind::Key => "=KEY",
-        Kind::Store => "=BUCKET",
-        Kind::Object | Kind::File => "=FILE",
-        Kind::Subject | Kind::Pattern | Kind::Subjects => "=SUBJECT",
-        Kind::Server => "=SERVER",
-        Kind::Client => "=CLIENT",
-        Kind::Token => "=NAME",
-        Kind::Percent => "=PERCENT",
-        Kind::Member(_)
-        | Kind::End(_)
-        | Kind::Machine
-        | Kind::Side
-        | Kind::Cluster
-        | Kind::LedStream => "=NAME",
-        Kind::OneOf(_) | Kind::Text | Kind::Command | Kind::Origin | Kind::Condition => "=VALUE",
+        ArgumentKind::Switch | ArgumentKind::Negatable => "",
+        ArgumentKind::Number => "=NUMBER",
+        ArgumentKind::Duration => "=DURATION",
+        ArgumentKind::Bytes => "=BYTES",
+        ArgumentKind::Header => "=K:V",
+        ArgumentKind::Pair => "=K=V",
+        ArgumentKind::Stream => "=STREAM",
+        ArgumentKind::Consumer => "=CONSUMER",
+        ArgumentKind::Bucket => "=BUCKET",
+        ArgumentKind::Key => "=KEY",
+        ArgumentKind::Store => "=BUCKET",
+        ArgumentKind::Object | ArgumentKind::File => "=FILE",
+        ArgumentKind::Subject | ArgumentKind::Pattern | ArgumentKind::Subjects => "=SUBJECT",
+        ArgumentKind::Server => "=SERVER",
+        ArgumentKind::Client => "=CLIENT",
+        ArgumentKind::Token => "=NAME",
+        ArgumentKind::Percent => "=PERCENT",
+        ArgumentKind::Member(_)
+        | ArgumentKind::End(_)
+        | ArgumentKind::Machine
+        | ArgumentKind::Side
+        | ArgumentKind::Cluster
+        | ArgumentKind::LedStream => "=NAME",
+        ArgumentKind::OneOf(_)
+        | ArgumentKind::Text
+        | ArgumentKind::Command
+        | ArgumentKind::Origin
+        | ArgumentKind::Condition => "=VALUE",
     };
-    let no = if flag.kind == Kind::Negatable { "[no-]" } else { "" };
+    let no = if flag.kind == ArgumentKind::Negatable { "[no-]" } else { "" };
     let many = if flag.many { " ..." } else { "" };
     let mut help = flag.help.to_owned();
-    if let Kind::OneOf(words) = flag.kind {
+    if let ArgumentKind::OneOf(words) = flag.kind {
         help.push_str(&format!(" ({})", words.join(", ")));
     }
     if !flag.default.is_empty() {

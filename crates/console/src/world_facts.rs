@@ -7,18 +7,18 @@ use windtunnel_engine::nats::Subject;
 use windtunnel_engine::world::{ClusterId, EventKind, Note, Role, StreamView, World};
 
 use super::entry::IssuedOp;
-use super::facts::{ConsumerFacts, Facts, StreamFacts};
+use super::facts::{ConsumerFacts, StreamFacts, WorldNames};
 use super::handlers::{ConnectedServer, Invocation, OpView, Verb};
 use super::line::Line;
 
 /// Gathers the facts about a world.
-pub fn facts(world: &World) -> Facts {
+pub fn facts(world: &World) -> WorldNames {
     let streams = world.streams();
     let mut consumers = world.consumers();
     // nats-server hides the consumers that serve mirrors and sources (`getPublicConsumers`).
     consumers.retain(|consumer| !consumer.is_hidden());
     let configs = || world.servers().map(|(.., server)| server.config());
-    Facts {
+    WorldNames {
         clients: world.apps().map(|app| world.name(app).to_owned()).collect(),
         processes: world
             .servers()

@@ -4,12 +4,12 @@
 use windtunnel_engine::jetstream::api::Endpoint;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::AckPolicy;
-use windtunnel_engine::world::results::{CallId, Reason, Request};
+use windtunnel_engine::world::results::{CallId, OutcomeReason, Request};
 use windtunnel_engine::world::{Addressee, World};
 
 use crate::assets::{diagnose_consumer, diagnose_sources};
 use crate::diagnosis::{About, Diagnosis};
-use crate::facts::{Fact, Facts, Role};
+use crate::facts::{Fact, FactRole, Facts};
 use crate::find::{self, consumer, outage, subscription};
 
 /// The state of a call, as its caller sees it.
@@ -48,14 +48,15 @@ impl<'a> Caller<'a> {
         let show = |fact: Option<&Fact>| Diagnosis::for_fact(fact?, self.world);
         let last_call = &calls[calls.len().saturating_sub(1)..];
         let first = match ending {
-            Ending::Failed => return show(latest(calls, Role::Failure)),
+            Ending::Failed => return show(latest(calls, FactRole::Failure)),
             Ending::Listening => self.while_waiting(calls),
             // A console command can print an error and still succeed. A program has handled its errors.
             Ending::Done if self.is_program() => self.follow_up(calls),
-            Ending::Done => show(latest(last_call, Role::Failure).filter(|it| !it.is_lookup))
+            Ending::Done => show(latest(last_call, FactRole::Failure).filter(|it| !it.is_lookup))
                 .or_else(|| self.follow_up(calls)),
         };
-        let surprise = show(latest(calls, Role::Surprise).or_else(|| latest(calls, Role::Remark)));
+        let surprise =
+            show(latest(calls, FactRole::Surprise).or_else(|| latest(calls, FactRole::Remark)));
         // Prefers a real problem to "there is nothing to do".
         first.into_iter().chain(surprise).min_by_key(|it| it.cause.is_idle())
     }
@@ -107,10 +108,14 @@ impl<'a> Caller<'a> {
         {
             return present(find::obstacle(world, world.cluster_of(app)?, obstacle)?);
         }
-        let failure =
-            facts.entry(world, app, request.call?, Role::Failure).and_then(|it| it.fact.as_ref());
+        let failure = facts
+            .entry(world, app, request.call?, FactRole::Failure)
+            .and_then(|it| it.fact.as_ref());
         let is_handled = self.is_program()
-            && matches!(request.reason, Some(Reason::Rejected { .. } | Reason::Refused(_)));
+            && matches!(
+                request.reason,
+                Some(OutcomeReason::Rejected { .. } | OutcomeReason::Refused(_))
+            );
         let fact = failure
             .or_else(|| facts.answer(world, app, request))
             .filter(|it| !it.is_lookup && !is_handled);

@@ -57,7 +57,7 @@ impl Fact {
 
 /// The role of a fact in its call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Role {
+pub(crate) enum FactRole {
     /// Why a server has answered the request of this event as it did. The answer can still get lost.
     Answer(EventId),
     /// Why the call has ended without what it asked for.
@@ -72,7 +72,7 @@ pub(crate) enum Role {
 struct Key {
     app: ProcId,
     call: CallId,
-    role: Role,
+    role: FactRole,
     captured: EventId,
 }
 
@@ -95,10 +95,11 @@ impl Facts {
         at: AtEvent<'_>,
         app: ProcId,
         call: CallId,
-        role: Role,
+        role: FactRole,
         fact: Option<Arc<Fact>>,
     ) {
-        let is_lasting = !matches!(role, Role::Answer(_)) && !call.is_automatic(at.world(), app);
+        let is_lasting =
+            !matches!(role, FactRole::Answer(_)) && !call.is_automatic(at.world(), app);
         let key = Key { app, call, role, captured: at.event().id };
         self.0.entry(key).or_insert(Entry { fact, is_lasting });
     }
@@ -109,7 +110,7 @@ impl Facts {
         world: &World,
         app: ProcId,
         call: CallId,
-        role: Role,
+        role: FactRole,
     ) -> Option<&Entry> {
         let first = Key { app, call, role, captured: EventId(0) };
         let end = Key { captured: EventId(world.sim().trace().len()), ..first };
@@ -123,7 +124,7 @@ impl Facts {
         app: ProcId,
         request: &Request,
     ) -> Option<&Arc<Fact>> {
-        self.entry(world, app, request.call?, Role::Answer(request.event))?.fact.as_ref()
+        self.entry(world, app, request.call?, FactRole::Answer(request.event))?.fact.as_ref()
     }
 
     /// Drops the facts from an event on, for a branch that leaves there.

@@ -6,7 +6,7 @@ use windtunnel_engine::world::results::CallId;
 
 use crate::cause::publish::PublishCause;
 use crate::cause::{consumer, stream};
-use crate::facts::Role;
+use crate::facts::FactRole;
 use crate::{Caller, Cause, Diagnosis, Ending, Facts};
 
 /// The number of latest lines whose diagnosis is shown. It is more than one because a remedy is a line too,
@@ -48,7 +48,7 @@ pub fn diagnose_session<'a>(
 pub fn silent_failure(entry: &ConsoleEntry, world: &World, facts: &Facts) -> Option<String> {
     let app = world.process(&entry.client)?;
     entry.op_ids().find_map(|op| {
-        let fact = facts.entry(world, app, CallId::Op(op), Role::Surprise)?.fact.as_ref()?;
+        let fact = facts.entry(world, app, CallId::Op(op), FactRole::Surprise)?.fact.as_ref()?;
         let is_silent = matches!(
             fact.cause,
             Cause::Publish(PublishCause::Unnoticed { .. } | PublishCause::NoInterest { .. })

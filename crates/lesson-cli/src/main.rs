@@ -80,7 +80,7 @@ fn check_file(file: &str, extras: Extras) -> Result<()> {
     let mut played = check::play(&lesson).map_err(|error| anyhow!("{file}: {error}"))?;
     let misses = attempt::tasks(&played.play).into_iter().flat_map(|task| task.check_misses());
     played.report.outcomes.extend(misses);
-    let progress = design_check::Progress::default();
+    let progress = design_check::CheckProgress::default();
     played.report.outcomes.extend(block_on(async |meter| {
         design_check::check(&played.play, design_check::MAX_COMBINATIONS, &progress, meter).await
     }));

@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use windtunnel_engine::nats::Headers;
 use windtunnel_engine::world::World;
-use windtunnel_lesson::{Lesson, LogEntry, Part, check};
+use windtunnel_lesson::{Lesson, Part, PlayedEntry, check};
 use windtunnel_samples::{self as samples, Code, Language, NOTES};
 
 /// The address to which a shown program connects.
@@ -45,7 +45,7 @@ impl Programs {
     fn add(&mut self, file: &str, lesson: &Arc<Lesson>, adds_made_calls: bool) -> Result<()> {
         let play = check::play(lesson).map_err(|error| anyhow!("{file}: {error}"))?.play;
         let mut before_command = None;
-        for (id, item, LogEntry { world, .. }) in play.passed_items() {
+        for (id, item, PlayedEntry { world, .. }) in play.passed_items() {
             let location = format!("{file}:{}", item.line);
             let at_step_start = play.world_at_start_of(id.step);
             if id.item == 0 {

@@ -4,14 +4,14 @@ use unicode_width::UnicodeWidthStr;
 
 use windtunnel_samples::Language;
 
-use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
+use super::condition::{Condition, ConditionTest, ConditionValue, Operator, Query, Selector, Term};
 use super::error::Diagnostic;
 use super::guessing;
 use super::mentions::{self, shown_prose};
 use super::model::{Goal, Lesson, LessonAction, Part};
 
 use super::play::Playthrough;
-use super::prose::{self, StyledText, Target};
+use super::prose::{self, LinkTarget, StyledText};
 
 /// The number of characters of code that fit on a line beside a lesson.
 pub const WIDTH: usize = 60;
@@ -80,7 +80,7 @@ pub fn for_samples(play: &Playthrough) -> Vec<Diagnostic> {
 /// Warns about a link that works only where the lesson has an address.
 fn relative_link(part: &Part) -> Option<String> {
     shown_prose(part).into_iter().flatten().find_map(|words| match &words.target {
-        Some(Target::Relative(path)) => Some(format!(
+        Some(LinkTarget::Relative(path)) => Some(format!(
             "{path} is relative to the lesson's file. In this preview, in a link and in a package, there \
              is no file; for those, write https://…"
         )),
@@ -99,14 +99,17 @@ fn too_wide_warning(text: &str) -> String {
 
 /// Returns whether a test compares a number that grows with every action to a fixed number, unless `is_fine`
 /// accepts that operator and number.
-fn compares_count_to_literal(test: &Test, is_fine: impl Fn(Operator, u64) -> bool) -> bool {
+fn compares_count_to_literal(
+    test: &ConditionTest,
+    is_fine: impl Fn(Operator, u64) -> bool,
+) -> bool {
     let counts = match &test.left {
         Query::Of(_, property) => property.attribute.counts,
         Query::Event { .. } => true,
         Query::Elapsed | Query::Looked(_) | Query::Result(_) => false,
     };
     match &test.right {
-        Some((operator, Term::Literal(Value::Number(number)))) => {
+        Some((operator, Term::Literal(ConditionValue::Number(number)))) => {
             counts && !is_fine(*operator, *number)
         }
         _ => false,
@@ -117,7 +120,7 @@ fn compares_count_to_literal(test: &Test, is_fine: impl Fn(Operator, u64) -> boo
 /// once, misses it.
 fn fixed_count_in_goal(condition: &Condition) -> Option<Diagnostic> {
     let is_fine = |operator, number| number == 0 || (operator, number) == (Operator::AtLeast, 1);
-    let is_event = |test: &Test| matches!(test.left, Query::Event { .. });
+    let is_event = |test: &ConditionTest| matches!(test.left, Query::Event { .. });
     let is_more = |operator| matches!(operator, Operator::More | Operator::AtLeast);
     let test = condition.tests.iter().find(|test| {
         compares_count_to_literal(test, |operator, number| {
@@ -162,7 +165,7 @@ fn unmentioned_names(goal: &Goal, seen: &SeenText) -> Vec<Diagnostic> {
                 Query::Event { words, .. } => names.extend(words.iter().map(String::as_str)),
                 Query::Elapsed | Query::Result(_) => {}
             }
-            if let Some((_, Term::Literal(Value::Text(text)))) = &test.right {
+            if let Some((_, Term::Literal(ConditionValue::Text(text)))) = &test.right {
                 names.push(text);
             }
         }

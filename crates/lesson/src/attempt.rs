@@ -9,7 +9,7 @@ use super::budget::Budget;
 use super::check::CheckedLine;
 use super::compare::first_difference;
 use super::design;
-use super::model::{ActionKind, DEFAULT_TIMEOUT, Goal, ItemId, LessonAction, Miss, Part};
+use super::model::{ActionKind, DEFAULT_TIMEOUT, Goal, GoalMiss, ItemId, LessonAction, Part};
 use super::play::{Judgement, LessonEvent, MissReason, Playthrough, PollResult, WaitReason};
 use super::prose::plain;
 
@@ -189,7 +189,7 @@ impl OpenTask<'_> {
     }
 
     /// Returns whether the example of a miss, played to its end, has got that reason and no tick.
-    pub(super) fn judge_miss(&self, miss: &Miss, run: &AttemptRun) -> CheckedLine {
+    pub(super) fn judge_miss(&self, miss: &GoalMiss, run: &AttemptRun) -> CheckedLine {
         let reason_before_attempt = self.play.miss(self.world).and_then(|reason| reason.line);
         let problem = match self.result(run) {
             _ if run.budget_error.is_some() => run.budget_error.clone(),

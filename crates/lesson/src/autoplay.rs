@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, TopologyError, World};
-use windtunnel_what_if::Run;
+use windtunnel_what_if::RecordedRun;
 
 use super::model::{ItemId, Lesson, Part};
 use super::play::{Playthrough, PollResult, WaitReason};
@@ -45,10 +45,14 @@ impl Autoplay {
     }
 
     /// Returns its run so far.
-    pub fn run(&self) -> Run {
+    pub fn run(&self) -> RecordedRun {
         let inputs = self.history.branches().first().map(|branch| branch.inputs.clone());
         let topology = self.history.start().topology().clone();
-        Run { topology, inputs: inputs.unwrap_or_default(), end: self.history.cursor().position() }
+        RecordedRun {
+            topology,
+            inputs: inputs.unwrap_or_default(),
+            end: self.history.cursor().position(),
+        }
     }
 
     /// Returns whether the lesson is over: it reached its end, or cannot continue.

@@ -4,7 +4,7 @@
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::Count;
 
-use crate::condition::{Condition, Context, Meaning, Query, Term, Value};
+use crate::condition::{Condition, ConditionValue, Context, Meaning, Query, Term};
 use crate::error::Diagnostic;
 use crate::prose::StyledText;
 use crate::sentence;
@@ -99,7 +99,7 @@ impl AuthorCaption {
     /// Returns whether its conditions hold, and each placeholder has a value.
     fn is_true(&self, world: &World, press: &Context) -> bool {
         self.when.iter().all(|condition| condition.holds(world, press))
-            && self.placeholders().all(|query| query.answer(world, press) != Value::None)
+            && self.placeholders().all(|query| query.answer(world, press) != ConditionValue::None)
     }
 
     fn depends_on_press(&self) -> bool {

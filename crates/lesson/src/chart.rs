@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::World;
 
-use crate::condition::{Context, Query, Value};
+use crate::condition::{ConditionValue, Context, Query};
 use crate::error::Diagnostic;
 
 /// A `chart` block.
@@ -20,9 +20,9 @@ impl Chart {
     /// Returns its value in a world, a duration in nanoseconds; `None` if the thing does not exist.
     pub fn value(&self, world: &World) -> Option<u64> {
         match self.query.answer(world, &Context::now(world)) {
-            Value::Number(number) => Some(number),
-            Value::Span(span) => Some(span.as_nanos()),
-            Value::None | Value::Text(_) | Value::Flag(_) => None,
+            ConditionValue::Number(number) => Some(number),
+            ConditionValue::Span(span) => Some(span.as_nanos()),
+            ConditionValue::None | ConditionValue::Text(_) | ConditionValue::Flag(_) => None,
         }
     }
 

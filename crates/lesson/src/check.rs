@@ -10,15 +10,15 @@ use super::autoplay::Autoplay;
 use super::budget::Budget;
 use super::error::Diagnostic;
 use super::model::{Item, ItemId, Lesson, Part};
-use super::play::{LessonEvent, LogEntry, Playthrough, PollResult, TestRun, WaitReason};
-use super::prose::{self, StyledText, Target};
+use super::play::{LessonEvent, PlayedEntry, Playthrough, PollResult, TestRun, WaitReason};
+use super::prose::{self, LinkTarget, StyledText};
 
 /// The time for which an idle learner is simulated; no goal may be reached in it.
 const IDLE_TIME: Span = Span::secs(10);
 
 /// The result of playing a lesson.
 #[derive(Debug, Clone)]
-pub struct Report {
+pub struct CheckReport {
     /// The virtual time of each step that was entered, until the next one began or the lesson ended.
     pub step_times: Vec<Span>,
     /// The result of every check, answer, goal and wait that was reached, and all other errors, by line.
@@ -40,7 +40,7 @@ pub struct CheckedLine {
     pub what: String,
 }
 
-impl Report {
+impl CheckReport {
     /// Returns whether everything happened as the lesson says.
     pub fn is_ok(&self) -> bool {
         self.outcomes.iter().all(|outcome| outcome.is_ok)
@@ -57,7 +57,7 @@ impl Report {
 #[derive(Debug, Clone)]
 pub struct CheckedLesson {
     /// Which of the lesson's statements held.
-    pub report: Report,
+    pub report: CheckReport,
     /// The lesson at its end.
     pub play: Playthrough,
     /// The run of its world, with the cursor at the end.
@@ -199,7 +199,7 @@ impl Checker {
             .extend(statements(&play).into_iter().filter(|it| !failed_lines.contains(&it.line)));
         outcomes.sort_by(Ord::cmp);
         outcomes.dedup();
-        let report = Report {
+        let report = CheckReport {
             step_times: step_times(&play, &history),
             outcomes,
             engine_steps: history.cursor().position() - self.start_position,
@@ -328,7 +328,7 @@ fn missing_streams(play: &Playthrough) -> Vec<Diagnostic> {
     for (index, step) in play.lesson().steps.iter().enumerate() {
         let Some(names) = &step.show.streams else { continue };
         let passed = play.passed_items().filter(|(id, ..)| id.step == index);
-        let entries: Vec<&LogEntry> = passed.map(|(.., entry)| entry).collect();
+        let entries: Vec<&PlayedEntry> = passed.map(|(.., entry)| entry).collect();
         if let (Some(first), Some(last)) = (entries.first(), entries.last()) {
             failures.extend(names.missing_in(&[&first.world, &last.world]));
         }
@@ -340,7 +340,7 @@ fn missing_streams(play: &Playthrough) -> Vec<Diagnostic> {
 /// things, or a missing thing that a status table or a chart names.
 fn wrong_name(item: &Item, world: &World) -> Option<Diagnostic> {
     let link_error = |words: &StyledText| match &words.target {
-        Some(Target::Entity(kind, name)) => kind.full_name(name, world).err(),
+        Some(LinkTarget::Entity(kind, name)) => kind.full_name(name, world).err(),
         _ => None,
     };
     let ambiguous = match &item.part {

@@ -6,7 +6,7 @@ use windtunnel_engine::world::World;
 use super::condition::facts;
 use super::mentions;
 use super::model::{Item, ItemId, Part};
-use super::play::{LessonEvent, LogEntry, Playthrough};
+use super::play::{LessonEvent, PlayedEntry, Playthrough};
 use super::prose::StyledText;
 
 /// The numbers from 2 on, as words. "One" is left out: it is more often a pronoun than a number.
@@ -16,7 +16,7 @@ const NUMBER_WORDS: [&str; 11] =
 /// Returns the first step, starting from this number of entries in the learner's log, whose result is not the
 /// author's; none if all results so far are the same.
 pub fn first_difference(author: &Playthrough, learner: &Playthrough, from: usize) -> Option<usize> {
-    let author_log: Vec<(usize, &LogEntry)> = author.log_by_step().collect();
+    let author_log: Vec<(usize, &PlayedEntry)> = author.log_by_step().collect();
     // Returns the author's entry for the same event, and the entry before that.
     let find_in_author_log = |step: usize, event: &LessonEvent| {
         let place =
@@ -24,7 +24,7 @@ pub fn first_difference(author: &Playthrough, learner: &Playthrough, from: usize
         // A text is read in the world as it was before its item was passed.
         Some((author_log.get(place)?.1, author_log.get(place.saturating_sub(1))?.1))
     };
-    let entries: Vec<(usize, &LogEntry)> = learner.log_by_step().collect();
+    let entries: Vec<(usize, &PlayedEntry)> = learner.log_by_step().collect();
     for (n, (step, entry)) in entries.iter().enumerate().skip(from) {
         let before = entries.get(n.saturating_sub(1)).map_or(*entry, |(_, before)| before);
         let agrees = match &entry.event {

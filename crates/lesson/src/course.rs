@@ -6,40 +6,40 @@
 
 use crate::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use crate::page;
-use crate::playground::{self, Published};
+use crate::playground::{self, PublishedPlayground};
 
 /// A topic of the course: a chapter, with a playground that names its lessons, challenge and talks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Topic {
+pub struct CourseTopic {
     /// The name of its chapter: `work-queue`.
     pub name: &'static str,
     /// Its title on cards and links.
     pub title: &'static str,
     /// Its playground.
-    pub playground: Published,
+    pub playground: PublishedPlayground,
 }
 
 /// A place to which *Next* leads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Next {
     /// The chapter of a topic.
-    Chapter(Topic),
+    Chapter(CourseTopic),
     /// The lesson or challenge with this name.
     Lesson(&'static str),
 }
 
 /// Returns the topics in order: one for each tab, and then the one that combines them.
-pub fn topics() -> impl Iterator<Item = Topic> {
-    let with_tabs = playground::tabs().iter().map(|playground| Topic {
+pub fn topics() -> impl Iterator<Item = CourseTopic> {
+    let with_tabs = playground::tabs().iter().map(|playground| CourseTopic {
         name: page::name(playground.file).trim_start_matches(playground::FOLDER),
         title: playground.title(),
         playground: *playground,
     });
     let whole_picture = playground::more()[0];
-    with_tabs.chain([Topic { name: "regions", title: "Regions", playground: whole_picture }])
+    with_tabs.chain([CourseTopic { name: "regions", title: "Regions", playground: whole_picture }])
 }
 
-impl Topic {
+impl CourseTopic {
     /// Returns the topic of a playground, lesson or challenge.
     pub fn of(file: &str) -> Option<Self> {
         let name = page::name(file);
@@ -74,7 +74,7 @@ impl Topic {
 
 /// Returns what follows a lesson or a challenge.
 pub fn after(file: &str) -> Option<Next> {
-    let topic = Topic::of(file)?;
+    let topic = CourseTopic::of(file)?;
     let names = topic.lessons().chain(topic.challenge());
     match names.skip_while(|name| *name != page::name(file)).nth(1) {
         Some(name) => Some(Next::Lesson(name)),
@@ -94,7 +94,8 @@ pub fn position(file: &str) -> Option<usize> {
 
 /// Returns the title of each topic with its entries, which follow each other in the list.
 pub fn by_topic(entries: &[LessonSummary]) -> impl Iterator<Item = (&str, &[LessonSummary])> {
-    let title = |entry: &LessonSummary| Topic::of(&entry.file).map_or("", |topic| topic.title);
+    let title =
+        |entry: &LessonSummary| CourseTopic::of(&entry.file).map_or("", |topic| topic.title);
     entries.chunk_by(move |a, b| title(a) == title(b)).map(move |group| (title(&group[0]), group))
 }
 
@@ -104,7 +105,7 @@ mod tests {
 
     #[test]
     fn each_challenge_leads_to_the_next_chapter() {
-        let topics: Vec<Topic> = topics().collect();
+        let topics: Vec<CourseTopic> = topics().collect();
         for pair in topics.windows(2) {
             let challenge = pair[0].challenge().unwrap();
             assert_eq!(after(challenge), Some(Next::Chapter(pair[1])), "{challenge}");

@@ -27,7 +27,7 @@ const MORE_THAN_A_DESIGN: &str = "the tests repeat only changes to streams, buck
 
 /// The progress of a check.
 #[derive(Debug, Default)]
-pub struct Progress {
+pub struct CheckProgress {
     /// The share of the current task's designs that were tested, from 0 to 100.
     pub percent: Cell<usize>,
 }
@@ -45,7 +45,7 @@ struct Setting<'a> {
 pub async fn check(
     author: &Playthrough,
     max_combinations: usize,
-    progress: &Progress,
+    progress: &CheckProgress,
     meter: &Meter,
 ) -> Vec<CheckedLine> {
     let mut outcomes = Vec::new();
@@ -120,7 +120,7 @@ async fn failures(task: &OpenTask<'_>, tried: &LoggedWorld, meter: &Meter) -> Ve
 async fn count_combinations(
     task: &OpenTask<'_>,
     limit: usize,
-    progress: &Progress,
+    progress: &CheckProgress,
     meter: &Meter,
 ) -> Option<String> {
     let place = task.play.place();

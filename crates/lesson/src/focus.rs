@@ -5,7 +5,7 @@ use windtunnel_console::{self as console, Parsed, Verb};
 use windtunnel_engine::world::{ClientSpec, Input};
 
 use super::condition::{Condition, Query};
-use super::model::{ActionKind, Goal, Lesson, LessonAction, LessonStep, Miss, Panel, Part};
+use super::model::{ActionKind, Goal, GoalMiss, Lesson, LessonAction, LessonStep, Panel, Part};
 
 impl LessonStep {
     /// Returns the events the step is about: those of its `show` block, then those that its conditions
@@ -47,7 +47,7 @@ impl Part {
     }
 
     /// Returns the misses of its goal.
-    pub(super) fn misses(&self) -> &[Miss] {
+    pub(super) fn misses(&self) -> &[GoalMiss] {
         if let Self::Goal(goal) = self { &goal.misses } else { &[] }
     }
 

@@ -82,8 +82,8 @@ pub use kv_status::describe_kv_status;
 pub use model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use parse::{parse_snippet, unquoted};
 pub use play::{
-    EngineAnswer, ItemState, Judgement, LessonEvent, LogEntry, MissReason, Playthrough, PollResult,
-    PredictionState, TestRun, WaitReason,
+    EngineAnswer, ItemState, Judgement, LessonEvent, MissReason, PlayedEntry, Playthrough,
+    PollResult, PredictionState, TestRun, WaitReason,
 };
 pub use press::{Press, PressError};
 pub use shown::ShownNames;

@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 use serde_json::Value;
-use windtunnel_console::Change;
+use windtunnel_console::WorldChange;
 
 use crate::condition::Query;
 use crate::controls::ControlAction;
@@ -71,12 +71,16 @@ pub(crate) fn in_action(action: &LessonAction) -> Vec<String> {
         ActionKind::ChangeSettings { app, settings } => in_data(&(app, settings)),
         ActionKind::Await(condition) => vec![condition.text.clone()],
         ActionKind::Change(change) => match change {
-            Change::Input(input) => in_data(input),
-            Change::Leader { cluster, domain, stream, .. } => in_data(&(cluster, domain, stream)),
-            Change::Dark { cluster, .. } => vec![cluster.clone()],
-            Change::AddApp(app) => in_data(&(&app.name, &app.cluster, &app.stream, &app.settings)),
-            Change::MoveApp(moved) => vec![moved.app.clone()],
-            Change::Link { a, b, .. } => vec![a.clone(), b.clone()],
+            WorldChange::Input(input) => in_data(input),
+            WorldChange::Leader { cluster, domain, stream, .. } => {
+                in_data(&(cluster, domain, stream))
+            }
+            WorldChange::Dark { cluster, .. } => vec![cluster.clone()],
+            WorldChange::AddApp(app) => {
+                in_data(&(&app.name, &app.cluster, &app.stream, &app.settings))
+            }
+            WorldChange::MoveApp(moved) => vec![moved.app.clone()],
+            WorldChange::Link { a, b, .. } => vec![a.clone(), b.clone()],
         },
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_console::Change;
+use windtunnel_console::WorldChange;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Input, Topology};
@@ -10,7 +10,7 @@ use windtunnel_samples::Snippet;
 
 use super::captions::Captions;
 use super::chart::Chart;
-use super::condition::{Condition, Query, Value};
+use super::condition::{Condition, ConditionValue, Query};
 use super::controls::{ControlAction, Controls};
 use super::draw::DrawOptions;
 use super::place::Place;
@@ -243,7 +243,7 @@ impl Lesson {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Choice {
     /// The engine's answer for which it is right.
-    pub value: Value,
+    pub value: ConditionValue,
     /// What the learner reads.
     pub label: Vec<StyledText>,
 }
@@ -262,7 +262,7 @@ pub struct Goal {
     /// The maximum time for these actions to succeed.
     pub within: Span,
     /// The likely ways to miss it, the most specific first.
-    pub misses: Vec<Miss>,
+    pub misses: Vec<GoalMiss>,
     /// The code to repair, if that is the task. Then it has no conditions, actions or misses, ends its step,
     /// and leaves the lesson's world as it is.
     pub exercise: Option<Box<Exercise>>,
@@ -316,7 +316,7 @@ pub struct Criterion {
 
 /// A way to miss a goal, with the reason that the learner is given.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Miss {
+pub struct GoalMiss {
     /// The line of the file.
     pub line: u32,
     /// The explanation that the learner gets.
@@ -364,7 +364,7 @@ pub enum ActionKind {
     Await(Condition),
     /// A fault or link change that depends on the world at that moment, such as a crash of the server that
     /// leads a stream.
-    Change(Change),
+    Change(WorldChange),
 }
 
 /// A panel beside the picture.

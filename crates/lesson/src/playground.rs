@@ -29,7 +29,7 @@ pub(crate) const APP_LINK: LinkSpec = LinkSpec::latency(Span::millis(200));
 
 /// A playground that is published with the page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Published {
+pub struct PublishedPlayground {
     /// Its file.
     pub file: &'static str,
     /// The text of that file.
@@ -38,7 +38,7 @@ pub struct Published {
 
 macro_rules! published {
     ($name:literal) => {
-        Published {
+        PublishedPlayground {
             file: concat!("playgrounds/", $name, ".md"),
             text: include_str!(concat!("../../../content/playgrounds/", $name, ".md")),
         }
@@ -47,7 +47,7 @@ macro_rules! published {
 
 /// The listed playgrounds, in their order. They are compiled into the .wasm file, so that a tab opens
 /// without a request.
-pub const ALL: [Published; 12] = [
+pub const ALL: [PublishedPlayground; 12] = [
     published!("streams"),
     published!("retention"),
     published!("work-queue"),
@@ -66,12 +66,12 @@ pub const ALL: [Published; 12] = [
 const TAB_COUNT: usize = 8;
 
 /// Returns the playgrounds that have a tab.
-pub fn tabs() -> &'static [Published] {
+pub fn tabs() -> &'static [PublishedPlayground] {
     &ALL[..TAB_COUNT]
 }
 
 /// Returns the playgrounds in the menu *More*.
-pub fn more() -> &'static [Published] {
+pub fn more() -> &'static [PublishedPlayground] {
     &ALL[TAB_COUNT..]
 }
 
@@ -92,7 +92,7 @@ pub fn is_playground_file(file: &str) -> bool {
     file.starts_with(FOLDER) || file.starts_with(FIGURE_FOLDER)
 }
 
-impl Published {
+impl PublishedPlayground {
     /// Returns the playground with this file.
     pub fn find(file: &str) -> Option<Self> {
         ALL.into_iter().find(|playground| playground.file == file)

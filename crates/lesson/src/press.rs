@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Growth, Input, World};
 use windtunnel_text::capitalized;
 
-use crate::condition::{Condition, Context, EVENTS, Query, Test};
+use crate::condition::{Condition, ConditionTest, Context, EVENTS, Query};
 use crate::controls::{
     Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values, repetitions,
 };
@@ -343,7 +343,7 @@ impl Press {
 /// Says that a wait was in vain, in words for a learner, who does not know the syntax of conditions.
 fn not_met(condition: &Condition) -> String {
     let event = match condition.tests.as_slice() {
-        [Test { negated: false, left: Query::Event { kind, words }, right: None }]
+        [ConditionTest { negated: false, left: Query::Event { kind, words }, right: None }]
             if !condition.negated && words.is_empty() =>
         {
             EVENTS.iter().find(|event| event.name == *kind)

@@ -82,7 +82,7 @@ pub struct StyledText {
     /// True for code.
     pub code: bool,
     /// The thing they stand for, or the page they link to.
-    pub target: Option<Target>,
+    pub target: Option<LinkTarget>,
 }
 
 impl StyledText {
@@ -94,7 +94,7 @@ impl StyledText {
 
 /// The target of a link.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Target {
+pub enum LinkTarget {
     /// A thing of the world: its kind and its name.
     Entity(EntityKind, String),
     /// Another web page.
@@ -177,7 +177,7 @@ pub(super) fn read_inline<'a>(
             Event::Start(Tag::Emphasis) => open_styles.push(StyledText { emphasis: true, ..style }),
             Event::Start(Tag::Link { link_type: LinkType::Email, dest_url, .. }) => {
                 open_styles.push(StyledText {
-                    target: Some(Target::Page(format!("mailto:{dest_url}"))),
+                    target: Some(LinkTarget::Page(format!("mailto:{dest_url}"))),
                     ..style
                 });
             }
@@ -211,11 +211,11 @@ fn append(pieces: &mut Vec<StyledText>, text: &str, style: StyledText) {
     }
 }
 
-fn read_target(target: &str) -> Result<Target, String> {
+fn read_target(target: &str) -> Result<LinkTarget, String> {
     let scheme = target.split_once(':').filter(|(kind, _)| !kind.contains(['/', '?', '#']));
-    let Some((kind, name)) = scheme else { return Ok(Target::Relative(target.to_owned())) };
+    let Some((kind, name)) = scheme else { return Ok(LinkTarget::Relative(target.to_owned())) };
     if matches!(kind, "https" | "http" | "mailto") {
-        return Ok(Target::Page(target.to_owned()));
+        return Ok(LinkTarget::Page(target.to_owned()));
     }
     let known = EntityKind::ALL.iter().find(|(word, ..)| *word == kind);
     let Some((_, thing, slashes)) = known else {
@@ -228,7 +228,7 @@ fn read_target(target: &str) -> Result<Target, String> {
         let parts = ["NAME", "CLUSTER/NAME", "CLUSTER/STREAM/SEQUENCE"][*slashes];
         return Err(format!("write {kind}:{parts}, not {target:?}"));
     }
-    Ok(Target::Entity(*thing, name.to_owned()))
+    Ok(LinkTarget::Entity(*thing, name.to_owned()))
 }
 
 #[cfg(test)]
@@ -274,19 +274,19 @@ mod tests {
         assert_eq!(found[1].text, "the queue");
         assert_eq!(
             found[1].target,
-            Some(Target::Entity(EntityKind::Stream, "us-east/TASKS".to_owned()))
+            Some(LinkTarget::Entity(EntityKind::Stream, "us-east/TASKS".to_owned()))
         );
         assert_eq!(found[3].text, "[x](y)");
         assert!(found[3].code && found[3].target.is_none());
         let page = parse_inline("See [the docs](https://docs.nats.io/x).", 1).unwrap_or_default();
-        assert_eq!(page[1].target, Some(Target::Page("https://docs.nats.io/x".to_owned())));
+        assert_eq!(page[1].target, Some(LinkTarget::Page("https://docs.nats.io/x".to_owned())));
     }
 
     #[test]
     fn a_url_may_contain_parentheses() {
         let url = "https://en.wikipedia.org/wiki/Raft_(algorithm)";
         let found = parse_inline(&format!("(see [Raft]({url}))"), 1).unwrap();
-        assert_eq!(found[1].target, Some(Target::Page(url.to_owned())));
+        assert_eq!(found[1].target, Some(LinkTarget::Page(url.to_owned())));
         assert_eq!(plain(&found), "(see Raft)");
     }
 

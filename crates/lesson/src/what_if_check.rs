@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Meter, Time};
 use windtunnel_engine::world::{Workers, World};
-use windtunnel_what_if::{Change, Remark, RemarkKind, Repeat, Repeated, Run, Script};
+use windtunnel_what_if::{Change, RecordedRun, Remark, RemarkKind, Repeat, Repeated, Script};
 
 use crate::autoplay::Autoplay;
 use crate::check::CheckedLine;
@@ -18,7 +18,7 @@ use crate::what_if::PreparedWhatIf;
 #[derive(Debug)]
 pub struct Original {
     /// The talk up to the moment of the what-if.
-    pub run: Run,
+    pub run: RecordedRun,
     /// The time of that moment, which may be later than the last event.
     pub end: Time,
     /// The change, as it applies to that run.

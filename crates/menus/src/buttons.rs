@@ -6,7 +6,7 @@ use serde_json::json;
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClusterId, Input, World};
-use windtunnel_model::{Action, ActionKind};
+use windtunnel_model::{Action, InspectorActionKind};
 use windtunnel_query::stores::files::client_of;
 
 /// The offset of the numbers in messages from an application's *Publish* button. The ID of the client's next
@@ -35,7 +35,7 @@ pub fn publish(world: &World, process: ProcId) -> Option<Input> {
 /// Returns an application's *Publish* button as an action for the menu and the inspector.
 pub fn publish_action(world: &World, process: ProcId) -> Option<Action> {
     let input = publish(world, process)?;
-    Some(Action::new("Publish", ActionKind::Publish, input))
+    Some(Action::new("Publish", InspectorActionKind::Publish, input))
 }
 
 /// Returns the action that deletes a message, like `nats stream rmm`; none if the stream denies deletes.
@@ -54,5 +54,5 @@ pub fn delete_action(
     let call = Call::Api { subject, body: json!({ "seq": seq }).to_string() };
     let input = Input::Call { client, call };
     let label = format!("Delete message {seq}");
-    Some(Action::new(label, ActionKind::Remove, input))
+    Some(Action::new(label, InspectorActionKind::Remove, input))
 }

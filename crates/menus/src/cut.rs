@@ -1,6 +1,6 @@
 //! A cut that is drawn over the stage: the links that the line crosses, and the ends on either side of it.
 
-use windtunnel_model::{LinkKind, LinkLine, Point, Stage};
+use windtunnel_model::{LinkLine, LinkLineKind, Point, Stage};
 
 /// The number of straight pieces into which a link is divided.
 const SEGMENTS_PER_LINK: u32 = 8;
@@ -12,7 +12,7 @@ pub fn sides(stage: &Stage, from: Point, to: Point) -> Option<Vec<Vec<String>>> 
     let mut right = Vec::new();
     for link in stage.links.iter().filter(|link| crosses(link, from, to)) {
         let [mut a, mut b] = link.names.clone().map(|name| name.to_string());
-        if matches!(link.kind, LinkKind::Leaf | LinkKind::Gateway) {
+        if matches!(link.kind, LinkLineKind::Leaf | LinkLineKind::Gateway) {
             // This line stands for all links between two clusters, so only the names of the clusters are
             // kept.
             for end in [&mut a, &mut b] {

@@ -3,7 +3,7 @@
 
 use windtunnel_engine::world::faults::FAULTS;
 use windtunnel_engine::world::{FaultKind, Input, World};
-use windtunnel_model::{ActionKind, FaultLevel, FaultLevels};
+use windtunnel_model::{FaultLevel, FaultLevels, InspectorActionKind};
 use windtunnel_query::Entity;
 use windtunnel_query::outages::faults::value_text;
 
@@ -14,7 +14,7 @@ pub(crate) fn levels(world: &World, entity: &Entity) -> Vec<FaultLevels> {
     let dial = |kind: &'static FaultKind| {
         let dial = kind.value_kind.levels()?;
         let choices = choices(world, kind, world.name(*id), dial.steps, kind.on(server));
-        Some(FaultLevels { name: dial.label, kind: ActionKind::Fault(kind), choices })
+        Some(FaultLevels { name: dial.label, kind: InspectorActionKind::Fault(kind), choices })
     };
     FAULTS.into_iter().filter_map(dial).collect()
 }

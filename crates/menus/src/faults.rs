@@ -2,9 +2,9 @@
 //! All of it comes from the table of faults.
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::faults::{FAULTS, MenuTarget, Target};
+use windtunnel_engine::world::faults::{FAULTS, FaultMenuTarget, FaultTarget};
 use windtunnel_engine::world::{ClusterId, Fault, Input, Node, World};
-use windtunnel_model::{Action, ActionKind, ActiveFault, Faults};
+use windtunnel_model::{Action, ActiveFault, Faults, InspectorActionKind};
 use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
 use windtunnel_query::outages::partition::partitions;
@@ -69,7 +69,7 @@ fn between_clusters(names: Names<'_>, faults: &[Fault], fault: &Fault) -> Option
     if clusters[0] == clusters[1] {
         return None;
     }
-    let has_direction = matches!(fault.kind.target, Target::Direction);
+    let has_direction = matches!(fault.kind.target, FaultTarget::Direction);
     if !has_direction {
         clusters.sort_unstable();
     }
@@ -90,7 +90,7 @@ fn between_clusters(names: Names<'_>, faults: &[Fault], fault: &Fault) -> Option
 fn entity(names: Names<'_>, fault: &Fault) -> Option<Entity> {
     let world = names.world();
     match (fault.kind.target, fault.at.as_slice()) {
-        (Target::Cluster, _) => world.cluster_id(fault.target_name()).map(Entity::Cluster),
+        (FaultTarget::Cluster, _) => world.cluster_id(fault.target_name()).map(Entity::Cluster),
         (_, [a, b]) => Some(Entity::link(world.process(a)?, world.process(b)?)),
         _ => world.process(fault.target_name()).map(|process| names.entity(process)),
     }
@@ -109,21 +109,24 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
             let leads = streams.any(|(_, hosted)| hosted.leading && hosted.group.is_some());
             let meta_leader = world.cluster_of(*id).and_then(|it| world.meta_group(it)?.leader);
             let menus = [
-                (MenuTarget::Server, is_running),
-                (MenuTarget::Member, is_member),
-                (MenuTarget::MetaFollower, is_running && meta_leader.is_some_and(|it| it != *id)),
-                (MenuTarget::Leader, is_running && leads),
+                (FaultMenuTarget::Server, is_running),
+                (FaultMenuTarget::Member, is_member),
+                (
+                    FaultMenuTarget::MetaFollower,
+                    is_running && meta_leader.is_some_and(|it| it != *id),
+                ),
+                (FaultMenuTarget::Leader, is_running && leads),
             ];
             offered_faults(&menus, &[name(id)], None)
         }
         Entity::App(id) => {
             let is_app = world.client(*id).is_some() || world.program(*id).is_some();
-            offered_faults(&[(MenuTarget::App, is_app)], &[name(id)], None)
+            offered_faults(&[(FaultMenuTarget::App, is_app)], &[name(id)], None)
         }
         Entity::Stream { cluster, name } => {
             let replicated = world.stream(*cluster, name).is_some_and(|view| view.group.is_some());
             let place = [names.cluster(*cluster).to_owned()];
-            offered_faults(&[(MenuTarget::Stream, replicated)], &place, Some(name))
+            offered_faults(&[(FaultMenuTarget::Stream, replicated)], &place, Some(name))
         }
         Entity::Cluster(cluster) => cluster_actions(names, *cluster),
         Entity::Link(a, b) => {
@@ -134,9 +137,9 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
                 None => leaf_ends.unwrap_or_else(|| [name(a), name(b)]),
             };
             let (up, down) = ([low.clone(), high.clone()], [high, low]);
-            let mut actions = offered_faults(&[(MenuTarget::Link, true)], &up, None);
-            actions.extend(offered_faults(&[(MenuTarget::Direction, true)], &down, None));
-            actions.extend(offered_faults(&[(MenuTarget::Direction, true)], &up, None));
+            let mut actions = offered_faults(&[(FaultMenuTarget::Link, true)], &up, None);
+            actions.extend(offered_faults(&[(FaultMenuTarget::Direction, true)], &down, None));
+            actions.extend(offered_faults(&[(FaultMenuTarget::Direction, true)], &up, None));
             actions
         }
         _ => Vec::new(),
@@ -145,7 +148,7 @@ fn more_actions(names: Names<'_>, entity: &Entity) -> Vec<Action> {
 
 /// Returns an action for each menu entry of a fault whose menu is paired with `true` in `menus`.
 fn offered_faults(
-    menus: &[(MenuTarget, bool)],
+    menus: &[(FaultMenuTarget, bool)],
     at: &[String],
     stream: Option<&str>,
 ) -> Vec<Action> {
@@ -155,7 +158,7 @@ fn offered_faults(
             let mut fault = kind.fault(at.to_vec(), offer.value);
             fault.stream = stream.map(str::to_owned);
             let label = offer.label.replace("{}", at.last().map_or("", String::as_str));
-            actions.push(Action::new(label, ActionKind::Fault(kind), Input::Fault(fault)));
+            actions.push(Action::new(label, InspectorActionKind::Fault(kind), Input::Fault(fault)));
         }
     }
     actions
@@ -167,15 +170,16 @@ fn cluster_actions(names: Names<'_>, cluster: ClusterId) -> Vec<Action> {
     let servers = || world.servers().filter(|(id, ..)| world.cluster_of(*id) == Some(cluster));
     let has_server_in = |wanted| servers().any(|(_, state, _)| state == wanted);
     let is_running = servers().any(|(_, state, _)| state != ProcState::Down);
-    let menus = [(MenuTarget::Cluster, is_running), (MenuTarget::Voters, servers().count() > 1)];
+    let menus =
+        [(FaultMenuTarget::Cluster, is_running), (FaultMenuTarget::Voters, servers().count() > 1)];
     let mut actions = offered_faults(&menus, &[process()], None);
     if has_server_in(ProcState::Down) {
         let restart = Input::Restart { process: process() };
-        actions.push(Action::new("Restart all servers", ActionKind::Restart, restart));
+        actions.push(Action::new("Restart all servers", InspectorActionKind::Restart, restart));
     }
     if has_server_in(ProcState::Paused) {
         let resume = Input::Resume { process: process() };
-        actions.push(Action::new("Resume all servers", ActionKind::Resume, resume));
+        actions.push(Action::new("Resume all servers", InspectorActionKind::Resume, resume));
     }
     actions
 }
@@ -216,7 +220,8 @@ mod tests {
                 let mut after = world.clone();
                 after.try_apply_input(&action.input).unwrap();
                 let active = build(&after, Some(&entity)).active;
-                let is_request = [&STOP, &TAKE_OVER].map(ActionKind::Fault).contains(&action.kind);
+                let is_request =
+                    [&STOP, &TAKE_OVER].map(InspectorActionKind::Fault).contains(&action.kind);
                 assert!(is_request || !active.is_empty(), "{}", action.label);
                 after.try_apply_input(&Input::HealAll).unwrap();
                 assert_eq!(build(&after, None).active, [], "{}", action.label);

@@ -2,11 +2,12 @@
 
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE};
-use windtunnel_model::{Action, ActionKind, LinkKind, LinkState, Stage, StreamRow};
+use windtunnel_model::{Action, InspectorActionKind, LinkLineKind, LinkState, Stage, StreamRow};
 
 /// Returns the faults of the leader and of the links that matter.
 pub fn quick_faults(stage: &Stage) -> Vec<Action> {
-    let fault = |label: String, kind, input| Action::new(label, ActionKind::Fault(kind), input);
+    let fault =
+        |label: String, kind, input| Action::new(label, InspectorActionKind::Fault(kind), input);
     let has_several_clusters = stage.clusters.len() > 1;
     let mut actions = Vec::new();
     let leader_of = |stream_row: &StreamRow| {
@@ -35,7 +36,8 @@ pub fn quick_faults(stage: &Stage) -> Vec<Action> {
     };
     // With several clusters, the links between them are enough.
     for link in stage.links.iter().filter(|link| {
-        matches!(link.kind, LinkKind::Leaf | LinkKind::Gateway) && link.state == LinkState::Ok
+        matches!(link.kind, LinkLineKind::Leaf | LinkLineKind::Gateway)
+            && link.state == LinkState::Ok
     }) {
         // Cuts all links between two clusters at once: a leaf node would use any that is left.
         let [a, b] = link.names.each_ref().map(|name| name.split('/').next().unwrap_or(name));

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_lesson::chart::Chart;
-use windtunnel_lesson::condition::Kind;
+use windtunnel_lesson::condition::ConditionValueKind;
 use windtunnel_query::format::spoken;
 use windtunnel_text::grouped;
 
@@ -68,7 +68,7 @@ impl ChartView {
 
     /// Returns whether its values are durations.
     pub fn has_durations(&self) -> bool {
-        self.chart.query.kind() == Kind::Span
+        self.chart.query.kind() == ConditionValueKind::Span
     }
 
     /// Returns the place of a time, from 0 to 1. A young chart grows from the left, so that its first seconds

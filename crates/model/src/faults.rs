@@ -3,7 +3,7 @@
 use windtunnel_engine::world::Input;
 use windtunnel_query::Entity;
 
-use super::inspection::{Action, ActionKind};
+use super::inspection::{Action, InspectorActionKind};
 
 /// The faults at a moment.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -35,7 +35,7 @@ pub struct FaultLevels {
     /// The property it sets: "Its clock".
     pub name: &'static str,
     /// Its icon.
-    pub kind: ActionKind,
+    pub kind: InspectorActionKind,
     /// The possible values, in order, including the current one.
     pub choices: Vec<FaultLevel>,
 }

@@ -1,6 +1,6 @@
 //! Icons, 16 by 16, drawn with the current colour.
 
-use super::inspection::ActionKind;
+use super::inspection::InspectorActionKind;
 use windtunnel_engine::world::FaultKind;
 use windtunnel_engine::world::faults::{CUT, PAUSE, POWER_CUT, STOP, WIN};
 
@@ -130,15 +130,15 @@ impl Icon {
     }
 
     /// Returns the icon of an action.
-    pub const fn for_action(kind: ActionKind) -> Self {
+    pub const fn for_action(kind: InspectorActionKind) -> Self {
         match kind {
-            ActionKind::Fault(kind) => Self::Fault(kind),
-            ActionKind::Restart => Self::Restart,
-            ActionKind::Resume | ActionKind::On => Self::Play,
-            ActionKind::Heal => Self::Plus,
-            ActionKind::Publish => Self::Send,
-            ActionKind::Off => Self::Fault(&STOP),
-            ActionKind::Remove => Self::Close,
+            InspectorActionKind::Fault(kind) => Self::Fault(kind),
+            InspectorActionKind::Restart => Self::Restart,
+            InspectorActionKind::Resume | InspectorActionKind::On => Self::Play,
+            InspectorActionKind::Heal => Self::Plus,
+            InspectorActionKind::Publish => Self::Send,
+            InspectorActionKind::Off => Self::Fault(&STOP),
+            InspectorActionKind::Remove => Self::Close,
         }
     }
 

@@ -165,7 +165,7 @@ pub enum Section {
         json: bool,
     },
     /// The chain of causes of an event, starting with the event itself.
-    Why(Vec<Reason>),
+    Why(Vec<CauseStep>),
     /// A paragraph of plain text.
     Note(String),
 }
@@ -354,7 +354,7 @@ pub struct Row {
 
 /// An event in a chain of causes.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Reason {
+pub struct CauseStep {
     /// What a click on it selects.
     pub entity: Entity,
     /// Its time: "4.312 s".
@@ -373,21 +373,26 @@ pub struct Action {
     /// True if it injects a fault.
     pub fault: bool,
     /// Decides its icon.
-    pub kind: ActionKind,
+    pub kind: InspectorActionKind,
     /// The input to give to the player with `PlayerCommand::ApplyInput`.
     pub input: Input,
 }
 
 impl Action {
     /// Creates an action, which is marked as a fault if its kind injects one.
-    pub fn new(label: impl Into<String>, kind: ActionKind, input: Input) -> Self {
-        Self { label: label.into(), fault: matches!(kind, ActionKind::Fault(_)), kind, input }
+    pub fn new(label: impl Into<String>, kind: InspectorActionKind, input: Input) -> Self {
+        Self {
+            label: label.into(),
+            fault: matches!(kind, InspectorActionKind::Fault(_)),
+            kind,
+            input,
+        }
     }
 }
 
 /// The kinds of actions, for their icons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ActionKind {
+pub enum InspectorActionKind {
     /// Inject a fault.
     Fault(&'static FaultKind),
     /// Restart a process.
@@ -406,7 +411,7 @@ pub enum ActionKind {
     Remove,
 }
 
-impl ActionKind {
+impl InspectorActionKind {
     /// Returns whether it ends a fault.
     pub const fn heals(self) -> bool {
         matches!(self, Self::Restart | Self::Resume | Self::Heal)

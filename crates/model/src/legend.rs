@@ -5,7 +5,7 @@ use strum::VariantArray;
 use windtunnel_engine::kernel::ProcState;
 
 use super::{
-    Cell, CellKind, LinkKind, LinkState, MarkState, ServerHex, Stage, StreamRow, TimerKind,
+    Cell, CellKind, LinkLineKind, LinkState, MarkState, ServerHex, Stage, StreamRow, TimerKind,
     TimerLook,
 };
 use crate::Tone;
@@ -129,7 +129,7 @@ impl Sign {
         let mut rows = stage.stream_rows.iter();
         let all_cells = || stage.stream_rows.iter().flat_map(StreamRow::all_cells);
         let has_cell = |kind: CellKind| all_cells().any(|cell| cell.kind == kind);
-        let has_link = |kind: LinkKind| stage.links.iter().any(|link| link.kind == kind);
+        let has_link = |kind: LinkLineKind| stage.links.iter().any(|link| link.kind == kind);
         let mut cells = stage.stream_rows.iter().flat_map(StreamRow::message_cells);
         let mut servers = stage.servers.iter();
         let lanes =
@@ -141,8 +141,8 @@ impl Sign {
         match self {
             Self::Leader => servers.any(|server| server.crowned),
             Self::MetaLeader => servers.any(ServerHex::has_star),
-            Self::Gateway => has_link(LinkKind::Gateway),
-            Self::LeafLink => has_link(LinkKind::Leaf) && has_link(LinkKind::Gateway),
+            Self::Gateway => has_link(LinkLineKind::Gateway),
+            Self::LeafLink => has_link(LinkLineKind::Leaf) && has_link(LinkLineKind::Gateway),
             Self::CutOff => servers.any(|server| server.cut_off.is_some()),
             Self::Dead => servers.any(|server| server.state == ProcState::Down),
             Self::Paused => servers.any(|server| server.state == ProcState::Paused),

@@ -266,7 +266,7 @@ pub struct AskView {
     /// True if the learner declined to predict.
     pub declined: bool,
     /// The result, once the engine has answered.
-    pub verdict: Option<Verdict>,
+    pub verdict: Option<PredictionVerdict>,
 }
 
 /// A choice of a prediction.
@@ -282,7 +282,7 @@ pub struct ChoiceView {
 
 /// The result of a prediction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Verdict {
+pub enum PredictionVerdict {
     /// The prediction was right.
     Right,
     /// The prediction was wrong.

@@ -64,15 +64,15 @@ pub use fragment_numbers::FragmentNumbers;
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
 pub use icon::Icon;
 pub use inspection::{
-    Action, ActionKind, Badge, EntryCell, Fact, Inspection, LogMark, LogRow, Reason, ReplicaCells,
-    Row, Section, SettingRow, SettingsPanel, ShownAs, Stat, StoredEntry, StripCell, StripState,
-    Tab, TimeLeft,
+    Action, Badge, CauseStep, EntryCell, Fact, Inspection, InspectorActionKind, LogMark, LogRow,
+    ReplicaCells, Row, Section, SettingRow, SettingsPanel, ShownAs, Stat, StoredEntry, StripCell,
+    StripState, Tab, TimeLeft,
 };
 pub use journey::{Following, JourneyRow, JourneyView, StatusLine};
 pub use lane::{ConsumerLane, LaneMark, MarkCount, MarkLook, MarkState, MarkStyle};
 pub use legend::{Legend, Sign};
 pub use link::BAND_CLEARANCE;
-pub use link::{LinkKind, LinkLine, LinkState};
+pub use link::{LinkLine, LinkLineKind, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS_SIZE};
 pub use motion::{Motion, Packet, Pulse};
 pub use palette::Tone;
@@ -141,7 +141,7 @@ pub struct ViewModel {
     /// The user's programs.
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.
-    pub status: Status,
+    pub status: RunIdentity,
     /// A notice for the user: an input could not be carried out.
     pub notice: Option<String>,
 }
@@ -178,7 +178,7 @@ impl ViewModel {
 
 /// The numbers by which two runs can be compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Status {
+pub struct RunIdentity {
     /// The world's seed.
     pub seed: u64,
     /// The number of events up to this moment.

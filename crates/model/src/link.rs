@@ -12,7 +12,7 @@ use crate::Tone;
 
 /// The kind of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum LinkKind {
+pub enum LinkLineKind {
     /// Between servers of a cluster: a solid line.
     Route,
     /// Between an application and its server: a dashed line.
@@ -61,7 +61,7 @@ pub struct LinkLine {
     /// What a click on it selects.
     pub entity: Entity,
     /// Its kind.
-    pub kind: LinkKind,
+    pub kind: LinkLineKind,
     /// The processes at its ends.
     pub ends: [ProcId; 2],
     /// The other pairs of processes that it stands for, in the same direction as `ends`. All links between

@@ -20,7 +20,7 @@ const MAX_TOPICS: usize = 1_000;
 
 /// One of several sources of a stream. All messages that come from it have the same colour.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Origin {
+pub struct TintedSource {
     /// The stream from which the messages are copied.
     pub stream: StreamKey,
     /// Its name with its region.
@@ -30,13 +30,13 @@ pub struct Origin {
 /// The colours that have been handed out, each for a topic: an origin, a subject, a key or an upload.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Tints {
-    origins: Vec<Origin>,
+    origins: Vec<TintedSource>,
     by_topic: Arc<BTreeMap<Arc<str>, Tone>>,
 }
 
 impl Tints {
     /// Sets the origins. If they have changed, all colours are reset, and the origins get the first ones.
-    pub fn set_origins(&mut self, origins: Vec<Origin>) {
+    pub fn set_origins(&mut self, origins: Vec<TintedSource>) {
         if origins == self.origins {
             return;
         }

@@ -17,7 +17,7 @@ const FRAME_HEIGHT: u32 = 520;
 
 /// The content of an embed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Subject {
+pub enum EmbedContent {
     /// A published lesson, talk, playground or figure, by its file.
     Lesson(String),
     /// The content of a URL fragment, on the page whose picture suits it.
@@ -29,7 +29,7 @@ pub enum Subject {
     },
 }
 
-impl Subject {
+impl EmbedContent {
     /// Creates a subject that shows the moment of a share link, given the link's text.
     pub fn from_share_link(link: &str) -> Self {
         let page =
@@ -96,7 +96,7 @@ impl Subject {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Embed {
     /// The content that the embed opens.
-    pub subject: Subject,
+    pub subject: EmbedContent,
     /// The title of that content.
     pub title: String,
     /// A sentence about it, for readers without scripts. It may be empty.
@@ -119,7 +119,7 @@ pub struct Embed {
 
 impl Embed {
     /// Creates an embed with the default options.
-    pub fn new(subject: Subject, title: &str) -> Self {
+    pub fn new(subject: EmbedContent, title: &str) -> Self {
         Self {
             has_tick: matches!(subject.attribute(), ("lesson", _)),
             subject,
@@ -135,7 +135,7 @@ impl Embed {
     }
 
     /// Creates an embed of a lesson or playground, given its Markdown.
-    pub fn from_markdown(subject: Subject, text: &str) -> Self {
+    pub fn from_markdown(subject: EmbedContent, text: &str) -> Self {
         let summary = lesson_editor::front_matter_value(text, "summary").unwrap_or_default();
         Self {
             summary: summary.to_owned(),
@@ -146,7 +146,7 @@ impl Embed {
 
     /// Returns the relative URL of a preview. A figure from a link has no height until it has started.
     pub fn preview_address(&self) -> String {
-        let must_start = self.is_figure && matches!(self.subject, Subject::Linked { .. });
+        let must_start = self.is_figure && matches!(self.subject, EmbedContent::Linked { .. });
         self.address("", if must_start { "&loading=eager" } else { "" })
     }
 
@@ -280,7 +280,8 @@ mod tests {
 
     #[test]
     fn frame_and_element_have_the_same_options() {
-        let mut embed = Embed::new(Subject::Lesson("talks/split-brain.md".to_owned()), "Split");
+        let mut embed =
+            Embed::new(EmbedContent::Lesson("talks/split-brain.md".to_owned()), "Split");
         assert_eq!(embed.preview_address(), "talk-split-brain.html?embed=1");
         embed.theme = Some("dark".to_owned());
         embed.panels = Some(vec!["results".to_owned(), "wire".to_owned()]);
@@ -295,7 +296,7 @@ mod tests {
 
     #[test]
     fn a_figure_has_its_height_a_sentence_and_a_link() {
-        let subject = Subject::Lesson("playgrounds/mirror.md".to_owned());
+        let subject = EmbedContent::Lesson("playgrounds/mirror.md".to_owned());
         let text = "title: Mirror\nsummary: Cut the link.\n```controls";
         let mut embed = Embed::from_markdown(subject, text);
         assert!(embed.iframe(SITE, 412).contains(r#" height="520" "#));
@@ -319,7 +320,7 @@ mod tests {
 
     #[test]
     fn a_title_and_a_summary_stay_text() {
-        let mut embed = Embed::new(Subject::third_party("x"), r#""><img src=x>"#);
+        let mut embed = Embed::new(EmbedContent::third_party("x"), r#""><img src=x>"#);
         embed.summary = "<b>{run()} ![](x)".to_owned();
         assert!(embed.element(SITE, 0).contains(">&lt;b>&#123;run()} !&#91;](x) <a "));
         for html in [embed.iframe(SITE, 0), embed.element(SITE, 0)] {
@@ -337,13 +338,19 @@ mod tests {
         };
         let playground = "playgrounds/streams.md";
         let untouched = link(&[], Some(playground));
-        assert_eq!(Subject::default_for(&untouched), Subject::Lesson(playground.to_owned()));
+        assert_eq!(
+            EmbedContent::default_for(&untouched),
+            EmbedContent::Lesson(playground.to_owned())
+        );
         let touched = link(&inputs, Some(playground));
-        let address = Embed::new(Subject::default_for(&touched), "").preview_address();
+        let address = Embed::new(EmbedContent::default_for(&touched), "").preview_address();
         assert_eq!(address, format!("playground-streams.html?embed=1#s={touched}"));
         let in_lesson = link(&inputs, Some("work-queue.md"));
-        assert_eq!(Subject::default_for(&in_lesson), Subject::Lesson("work-queue.md".to_owned()));
-        assert_eq!(Subject::from_share_link(&in_lesson).page(), "lesson-work-queue.html");
-        assert_eq!(Subject::default_for(&link(&[], None)).page(), page::EMBED);
+        assert_eq!(
+            EmbedContent::default_for(&in_lesson),
+            EmbedContent::Lesson("work-queue.md".to_owned())
+        );
+        assert_eq!(EmbedContent::from_share_link(&in_lesson).page(), "lesson-work-queue.html");
+        assert_eq!(EmbedContent::default_for(&link(&[], None)).page(), page::EMBED);
     }
 }

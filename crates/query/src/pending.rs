@@ -58,7 +58,7 @@ impl Due {
 /// The thing that is pending. The value stays the same for as long as it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the variants explain their fields")]
-pub enum Awaited {
+pub enum PendingThing {
     /// Work of a server or a built-in app.
     Work(Unfinished),
     /// The next effect, which no work shows.
@@ -79,7 +79,7 @@ pub enum Awaited {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pending {
     /// The thing.
-    pub awaited: Awaited,
+    pub awaited: PendingThing,
     /// Its end.
     pub due: Due,
 }
@@ -87,7 +87,7 @@ pub struct Pending {
 impl Pending {
     /// Returns whether it is a mirror or source that is only waiting to make contact again.
     pub fn is_retry(&self, world: &World) -> bool {
-        let Awaited::Work(Unfinished::Contact(name)) = &self.awaited else { return false };
+        let PendingThing::Work(Unfinished::Contact(name)) = &self.awaited else { return false };
         name.find(world).is_some_and(|view| Retry::for_copy(world, &view).is_some())
     }
 }
@@ -111,11 +111,12 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
                 ready!(forecast.end_of(&work, now)).map_or(Due::Blocked, |at| Due::at(at, now))
             }
         };
-        all.push(Pending { awaited: Awaited::Work(work), due });
+        all.push(Pending { awaited: PendingThing::Work(work), due });
     }
     all.extend(programs(world));
     // A replica that is a moment behind is not told, so it must not hide the next effect.
-    let is_replica = |it: &Pending| matches!(it.awaited, Awaited::Work(Unfinished::Replica { .. }));
+    let is_replica =
+        |it: &Pending| matches!(it.awaited, PendingThing::Work(Unfinished::Replica { .. }));
     if !busy && !all.iter().any(|it| it.due.is_soon() && !is_replica(it)) {
         let forecast = forecast.get_or_insert_with(|| Forecast::new(world));
         // What follows the first deadline that is left to the user belongs to that deadline.
@@ -123,12 +124,12 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
             && all.iter().all(|it| !matches!(it.due, Due::Later(at) if at <= effect.moment.at))
         {
             let due = Due::at(effect.moment.at, now);
-            all.push(Pending { awaited: Awaited::Effect, due });
+            all.push(Pending { awaited: PendingThing::Effect, due });
         }
     }
     // Even if no copy needs the link, its countdown must not freeze on the stage.
     if has_reconnecting_link(world) {
-        all.push(Pending { awaited: Awaited::Effect, due: Due::Soon(None) });
+        all.push(Pending { awaited: PendingThing::Effect, due: Due::Soon(None) });
     }
     all.extend(world.streams().iter().filter_map(|stream| next_expiry(world, stream)));
     if !busy && all.iter().all(|it| it.due == Due::Blocked) {
@@ -221,7 +222,7 @@ fn unfenced_origins(world: &World) -> Vec<Pending> {
             && origin.leader().is_some()
             && pair.stream.leader().is_some()
         {
-            let awaited = Awaited::Fence {
+            let awaited = PendingThing::Fence {
                 promoted: pair.stream.stream_name(),
                 origin: origin.stream_name(),
             };
@@ -236,7 +237,7 @@ fn unfenced_origins(world: &World) -> Vec<Pending> {
             if frames_in_flight(world).any(is_interest)
                 && world.are_joined(origin.cluster, pair.stream.cluster)
             {
-                found.push(Pending { awaited: Awaited::Effect, due: Due::Soon(None) });
+                found.push(Pending { awaited: PendingThing::Effect, due: Due::Soon(None) });
             }
         }
     }
@@ -249,15 +250,15 @@ fn programs(world: &World) -> impl Iterator<Item = Pending> {
     let running = world.programs().filter(|(_, state, _)| *state == ProcState::Up);
     running.filter_map(move |(process, _, program)| {
         if program.is_stalled(now) {
-            return Some(Pending { awaited: Awaited::Run(process), due: Due::Blocked });
+            return Some(Pending { awaited: PendingThing::Run(process), due: Due::Blocked });
         }
         if program.is_fresh(now) || program.is_awake(now) {
-            return Some(Pending { awaited: Awaited::Program(process), due: Due::Soon(None) });
+            return Some(Pending { awaited: PendingThing::Program(process), due: Due::Soon(None) });
         }
         let is_cut_off = program.is_busy(now)
             && world.connected_to(process).is_none()
             && world.app_outage(process).is_some();
-        let awaited = Awaited::Work(Unfinished::Connection(process));
+        let awaited = PendingThing::Work(Unfinished::Connection(process));
         is_cut_off.then_some(Pending { awaited, due: Due::Blocked })
     })
 }
@@ -271,7 +272,7 @@ fn sleeping_programs(world: &World) -> impl Iterator<Item = Pending> {
             return None;
         }
         let due = Due::Later(program.next_timer()?.min(now + LONGEST_SLEEP));
-        Some(Pending { awaited: Awaited::ProgramTimer(process), due })
+        Some(Pending { awaited: PendingThing::ProgramTimer(process), due })
     })
 }
 
@@ -296,7 +297,7 @@ fn next_expiry(world: &World, stream: &StreamView<'_>) -> Option<Pending> {
     {
         return None;
     }
-    let awaited = Awaited::Expiry { stream: stream.stream_name(), seq: message.seq };
+    let awaited = PendingThing::Expiry { stream: stream.stream_name(), seq: message.seq };
     Some(Pending { awaited, due: Due::Later(at) })
 }
 

@@ -1,6 +1,6 @@
 //! The call that a client made, as code.
 
-use serde_json::Value as Json;
+use serde_json::Value;
 
 use windtunnel_engine::client::{
     Answer, Call as ClientCall, CallOutcome, Client, OpId, OpRecord, kv, object,
@@ -17,7 +17,7 @@ use super::build::{
 use super::calls::{Call, bucket, consumer as pull, core, object as store, stream as js};
 use super::code::Code;
 use super::snippet::{KeyCall, ObjectCall, WorkAnswer};
-use super::value::Value;
+use super::value::CallValue;
 
 /// The last call of a client.
 struct LastCall<'a> {
@@ -199,7 +199,7 @@ fn endpoint(subject: &str) -> Option<(Option<&str>, &str)> {
 
 /// Returns the configuration of a stream or consumer from the client's previous request about it, if that was
 /// an info request. The CLI makes one before each change. `name` is the end of the request's subject.
-fn former_config(client: &Client, id: OpId, name: &str) -> Option<Json> {
+fn former_config(client: &Client, id: OpId, name: &str) -> Option<Value> {
     let mut before = client.ops().rev().skip_while(|(op_id, _)| *op_id >= id);
     let asked = before.find_map(|(_, op)| match &*op.call {
         ClientCall::Api { subject, .. } if subject.ends_with(name) => Some((subject, op)),
@@ -207,7 +207,7 @@ fn former_config(client: &Client, id: OpId, name: &str) -> Option<Json> {
     });
     match asked.map(|(subject, op)| (subject.contains(".INFO."), op.outcome.as_deref()))? {
         (true, Some(CallOutcome::Replies(replies))) => {
-            let reply = serde_json::from_slice::<Json>(&replies.first()?.payload).ok()?;
+            let reply = serde_json::from_slice::<Value>(&replies.first()?.payload).ok()?;
             Some(reply["config"].clone()).filter(|config| !config.is_null())
         }
         _ => None,
@@ -225,10 +225,10 @@ fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
         }
         ClientCall::Request { message, .. } => Some(sent(&core::REQUEST, &first_message(message))),
         ClientCall::Subscribe { subject, queue, max } => {
-            let subject = Value::Text(subject.clone());
+            let subject = CallValue::Text(subject.clone());
             let code = Code::new(&core::SUBSCRIBE, vec![("subject", subject)]);
-            let queue = queue.clone().map(Value::Text);
-            let options = (queue.is_some() || max.is_some()).then_some(Value::Nothing);
+            let queue = queue.clone().map(CallValue::Text);
+            let options = (queue.is_some() || max.is_some()).then_some(CallValue::Nothing);
             Some(code.with("queue", queue).with("count", max.map(number)).with("options", options))
         }
         ClientCall::Api { subject, body } => {
@@ -283,12 +283,12 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
     let body = body.as_bytes();
     match tokens.as_slice() {
         ["STREAM", "CREATE", _] => {
-            Some(stream_of(&serde_json::from_slice::<Json>(body).ok()?, None))
+            Some(stream_of(&serde_json::from_slice::<Value>(body).ok()?, None))
         }
         ["STREAM", "UPDATE", name] => update_code(client, id, name, body),
         ["STREAM", "INFO", name] => Some(stream_call(&js::INFO, name)),
         ["STREAM", "PURGE", name] => {
-            Some(purge(name, &serde_json::from_slice::<Json>(body).unwrap_or_default()))
+            Some(purge(name, &serde_json::from_slice::<Value>(body).unwrap_or_default()))
         }
         ["STREAM", "DELETE", name] => Some(stream_call(&js::DELETE, name)),
         ["STREAM", "MSG", "GET", name] => {
@@ -297,7 +297,7 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
                 (0, subject) if subject.is_empty() => None,
                 (0, subject) => {
                     let code = stream_call(&js::GET_MESSAGE, name);
-                    Some(code.with("last", Some(Value::Text(subject))))
+                    Some(code.with("last", Some(CallValue::Text(subject))))
                 }
                 (sequence, _) => Some(message(&js::GET_MESSAGE, name, sequence)),
             }
@@ -306,7 +306,7 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             Some(message(&js::DELETE_MESSAGE, name, MsgDeleteRequest::decode(body).ok()?.seq))
         }
         ["CONSUMER", "CREATE", name, ..] | ["CONSUMER", "DURABLE", "CREATE", name, _] => {
-            let request = serde_json::from_slice::<Json>(body).ok()?;
+            let request = serde_json::from_slice::<Value>(body).ok()?;
             let config = &request["config"];
             let consumer_name = config["durable_name"].as_str()?;
             consumer(
@@ -316,10 +316,10 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             )
         }
         ["CONSUMER", "PAUSE", name, consumer_name] => {
-            let request = serde_json::from_slice::<Json>(body).unwrap_or_default();
+            let request = serde_json::from_slice::<Value>(body).unwrap_or_default();
             Some(match request["pause_until"].as_str() {
                 Some(until) => {
-                    let until = Some(Value::Text(until.to_owned()));
+                    let until = Some(CallValue::Text(until.to_owned()));
                     consumer_call(&pull::PAUSE, name, consumer_name).with("until", until)
                 }
                 None => consumer_call(&pull::RESUME, name, consumer_name),
@@ -338,11 +338,11 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
 /// Returns the change of a stream, of a bucket or of a store, if its former configuration is known.
 fn update_code(client: &Client, id: OpId, name: &str, body: &[u8]) -> Option<Code> {
     let was = former_config(client, id, &format!(".{name}"))?;
-    Some(stream_of(&serde_json::from_slice::<Json>(body).ok()?, Some(&was)))
+    Some(stream_of(&serde_json::from_slice::<Value>(body).ok()?, Some(&was)))
 }
 
 /// Returns the creation or the change of a stream, of a bucket or of a store.
-fn stream_of(config: &Json, was: Option<&Json>) -> Code {
+fn stream_of(config: &Value, was: Option<&Value>) -> Code {
     let name = config["name"].as_str().unwrap_or_default();
     match (name.strip_prefix("KV_"), name.strip_prefix("OBJ_")) {
         (Some(bucket), _) => bucket_or_store(bucket, config, was, StoreKind::KeyValue),
@@ -367,13 +367,13 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
             let body = config.body(&op.bucket, op.act, op.dialect);
             return match op.act {
                 kv::OpKind::Add => {
-                    Some(stream_of(&serde_json::from_str::<Json>(&body).ok()?, None))
+                    Some(stream_of(&serde_json::from_str::<Value>(&body).ok()?, None))
                 }
                 _ => update_code(client, id, &op.stream(), body.as_bytes()),
             };
         }
         kv::OpKind::Remove => {
-            let bucket = Value::Text(op.bucket.clone());
+            let bucket = CallValue::Text(op.bucket.clone());
             return Some(Code::new(&bucket::DELETE_BUCKET, vec![("bucket", bucket)]));
         }
         _ => return None,
@@ -387,11 +387,11 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
     let mut code = key_code(&op.bucket, key, call, op.value.clone(), op.revision);
     if let Some(ttl) = op.ttl {
         let nanos = i64::try_from(ttl.as_nanos()).unwrap_or(i64::MAX);
-        let text = Value::Text(go_duration(ttl.as_nanos()));
-        code.values.extend([("ttl", Value::Span(nanos)), ("text", text)]);
+        let text = CallValue::Text(go_duration(ttl.as_nanos()));
+        code.values.extend([("ttl", CallValue::Span(nanos)), ("text", text)]);
     }
     if key != ">" {
-        code.values.push(("filter", Value::Text(key.to_owned())));
+        code.values.push(("filter", CallValue::Text(key.to_owned())));
     }
     code.values.retain(|(name, _)| !op.updates || *name != "current");
     let flags = [
@@ -401,7 +401,7 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
     ];
     for (name, is_on) in flags {
         if is_on {
-            code.values.push((name, Value::Flag(true)));
+            code.values.push((name, CallValue::Flag(true)));
         }
     }
     Some(code)
@@ -409,7 +409,7 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
 
 fn object_code(op: &object::Op) -> Option<Code> {
     let in_store = |call: &'static Call| {
-        Some(Code::new(call, vec![("bucket", Value::Text(op.bucket.clone()))]))
+        Some(Code::new(call, vec![("bucket", CallValue::Text(op.bucket.clone()))]))
     };
     let call = match op.act {
         object::OpKind::Put => ObjectCall::Put,
@@ -422,7 +422,7 @@ fn object_code(op: &object::Op) -> Option<Code> {
         object::OpKind::Watch => return in_store(&store::WATCH),
         object::OpKind::Add => {
             let body = op.config.clone().unwrap_or_default().stream(&op.bucket, op.dialect);
-            return Some(stream_of(&serde_json::from_str::<Json>(&body).ok()?, None));
+            return Some(stream_of(&serde_json::from_str::<Value>(&body).ok()?, None));
         }
         _ => return None,
     };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use serde_json::{Value as Json, json};
+use serde_json::{Value, json};
 
 use windtunnel_engine::client::object::{self as objects, CHUNK_SIZE, ObjectInfo, ObjectMeta};
 use windtunnel_engine::client::{Call as ClientCall, Dialect, Draft};
@@ -18,7 +18,7 @@ use super::code::Code;
 use super::config::options;
 use super::options::{self, Table};
 use super::snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};
-use super::value::Value;
+use super::value::CallValue;
 
 /// The size from which a payload is too long for code, in bytes.
 const PAYLOAD_LIMIT: usize = 2_000;
@@ -82,11 +82,11 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
 /// A configuration with the time when its stream or consumer was created.
 struct DatedConfig {
     created: Time,
-    config: Json,
+    config: Value,
 }
 
 /// Returns the earlier configuration, if it belongs to the same stream or consumer.
-fn earlier(now: &DatedConfig, before: Option<DatedConfig>) -> Option<Json> {
+fn earlier(now: &DatedConfig, before: Option<DatedConfig>) -> Option<Value> {
     before.filter(|before| before.created == now.created).map(|before| before.config)
 }
 
@@ -101,31 +101,31 @@ fn consumer_config(world: &World, cluster: &str, stream: &str, name: &str) -> Op
     Some(DatedConfig { created: consumer.created(), config: json!(**consumer.config()) })
 }
 
-fn text(text: &str) -> Value {
-    Value::Text(text.to_owned())
+fn text(text: &str) -> CallValue {
+    CallValue::Text(text.to_owned())
 }
 
-pub(super) fn number(number: u64) -> Value {
-    Value::Number(i64::try_from(number).unwrap_or(i64::MAX))
+pub(super) fn number(number: u64) -> CallValue {
+    CallValue::Number(i64::try_from(number).unwrap_or(i64::MAX))
 }
 
 /// Returns the options that the code sets, and the call that sets them: `update` if the configuration differs
 /// from what it `was`, otherwise `create`.
 fn fields_and_call(
     table: &Table,
-    now: &Json,
-    was: Option<&Json>,
+    now: &Value,
+    was: Option<&Value>,
     [create, update]: [&'static Call; 2],
-) -> (Value, &'static Call) {
+) -> (CallValue, &'static Call) {
     let changed = was.map(|was| options(table, now, Some(was)));
     match changed.filter(|changed| !changed.is_empty()) {
-        Some(changed) => (Value::Fields(changed), update),
-        None => (Value::Fields(options(table, now, None)), create),
+        Some(changed) => (CallValue::Fields(changed), update),
+        None => (CallValue::Fields(options(table, now, None)), create),
     }
 }
 
 /// Returns the code that creates a stream, or changes it from what it `was`.
-pub(super) fn stream(now: &Json, was: Option<&Json>) -> Code {
+pub(super) fn stream(now: &Value, was: Option<&Value>) -> Code {
     // The real CLI rejects the flags of new sources in an update.
     let changes_origins = was.is_some_and(|was| {
         let differs = |name: &str| now[name] != was[name];
@@ -137,13 +137,13 @@ pub(super) fn stream(now: &Json, was: Option<&Json>) -> Code {
 }
 
 /// Returns a field of a configuration that is a text.
-fn text_field(config: &Json, name: &str) -> Value {
+fn text_field(config: &Value, name: &str) -> CallValue {
     text(config[name].as_str().unwrap_or_default())
 }
 
 /// Returns the code that creates a consumer, or changes it from what it `was`. Returns `None` for an
 /// ephemeral or a push consumer, which a client library creates by itself.
-pub(super) fn consumer(stream: &str, now: &Json, was: Option<&Json>) -> Option<Code> {
+pub(super) fn consumer(stream: &str, now: &Value, was: Option<&Value>) -> Option<Code> {
     let name = text_field(now, "durable_name");
     if name == text("") || !now["deliver_subject"].is_null() {
         return None;
@@ -162,7 +162,12 @@ pub(super) enum StoreKind {
 
 /// Returns the code that creates a bucket or store, or changes it from what it `was`, from the configuration
 /// of its stream.
-pub(super) fn bucket_or_store(name: &str, now: &Json, was: Option<&Json>, kind: StoreKind) -> Code {
+pub(super) fn bucket_or_store(
+    name: &str,
+    now: &Value,
+    was: Option<&Value>,
+    kind: StoreKind,
+) -> Code {
     let (table, calls) = match kind {
         StoreKind::KeyValue => (&options::BUCKET, [&kv::CREATE_BUCKET, &js::UPDATE_BUCKET]),
         StoreKind::Object => (&options::STORE, [&obj::CREATE_STORE, &js::UPDATE_STORE]),
@@ -176,7 +181,7 @@ pub(super) fn bucket_or_store(name: &str, now: &Json, was: Option<&Json>, kind: 
         ("bucket", text(name)),
         ("stream", text_field(now, "name")),
         ("flags", fields),
-        ("fields", Value::Fields(options(&options::STREAM, now, was))),
+        ("fields", CallValue::Fields(options(&options::STREAM, now, was))),
     ];
     Code::new(call, values)
 }
@@ -187,19 +192,19 @@ pub(super) fn stream_call(call: &'static Call, stream: &str) -> Code {
 }
 
 /// Returns the call that deletes the messages of a stream, or those that a request names.
-pub(super) fn purge(stream: &str, request: &Json) -> Code {
+pub(super) fn purge(stream: &str, request: &Value) -> Code {
     let mut code = stream_call(&js::PURGE, stream);
     for (name, field) in [("subject", "filter"), ("keep", "keep"), ("seq", "seq")] {
         match &request[field] {
-            Json::String(filter) if !filter.is_empty() => code.values.push((name, text(filter))),
-            Json::Number(count) => {
+            Value::String(filter) if !filter.is_empty() => code.values.push((name, text(filter))),
+            Value::Number(count) => {
                 code.values.push((name, number(count.as_u64().unwrap_or_default())));
             }
             _ => {}
         }
     }
     let is_partial = code.values.len() > 1;
-    code.with("only", is_partial.then_some(Value::Nothing))
+    code.with("only", is_partial.then_some(CallValue::Nothing))
 }
 
 /// Returns a call on a message of a stream.
@@ -224,7 +229,7 @@ pub(super) fn work(stream: &str, consumer: &str, answer: WorkAnswer) -> Code {
     let mut code = consumer_call(&pull::WORK, stream, consumer);
     code.answer = Some(answer);
     if delay > 0 {
-        code.values.push(("delay", Value::Span(i64::try_from(delay).unwrap_or(i64::MAX))));
+        code.values.push(("delay", CallValue::Span(i64::try_from(delay).unwrap_or(i64::MAX))));
         code.values.push(("millis", number(delay / 1_000_000)));
     }
     code
@@ -291,13 +296,13 @@ pub(super) fn publish(draft: &Draft, kind: PublishKind) -> Code {
         (PublishKind::Core, false) => &core::PUBLISH_TO_ANYONE_WITH_HEADERS,
     };
     let mut code = sent(call, draft);
-    code.values.push(("headers", Value::Headers(draft.headers.clone())));
+    code.values.push(("headers", CallValue::Headers(draft.headers.clone())));
     code
 }
 
 /// Returns a call that sends a message.
 pub(super) fn sent(call: &'static Call, draft: &Draft) -> Code {
-    let payload = Value::Payload(draft.text.clone());
+    let payload = CallValue::Payload(draft.text.clone());
     Code::new(call, vec![("subject", text(&draft.subject)), ("value", payload)])
 }
 
@@ -334,9 +339,9 @@ pub(super) fn key_code(
         KeyCall::Keys => &kv::KEYS,
     };
     let values =
-        vec![("bucket", text(bucket)), ("key", text(key)), ("value", Value::Payload(value))];
+        vec![("bucket", text(bucket)), ("key", text(key)), ("value", CallValue::Payload(value))];
     // Without a revision, a watch begins with the current values.
-    let current = revision.is_none().then_some(Value::Nothing);
+    let current = revision.is_none().then_some(CallValue::Nothing);
     Code::new(call, values).with("revision", revision.map(number)).with("current", current)
 }
 
@@ -384,7 +389,7 @@ fn with_file(code: Code, name: &str) -> Code {
     if name.split('/').all(is_visible) && !name.contains(['\\', ':']) {
         return code.with("file", Some(text(name)));
     }
-    code.with("file", Some(text(FALLBACK_FILE))).with("renamed", Some(Value::Nothing))
+    code.with("file", Some(text(FALLBACK_FILE))).with("renamed", Some(CallValue::Nothing))
 }
 
 /// Adds what a put says about its object.
@@ -398,13 +403,16 @@ fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
     let plain_value_count = code.values.len();
     let code = code
         .with("description", meta.description.as_deref().filter(|own| !own.is_empty()).map(text))
-        .with("headers", has_headers.then(|| Value::Headers(meta.headers.clone())))
-        .with("lists", has_headers.then_some(Value::Lists(lists)))
-        .with("metadata", (!meta.metadata.is_empty()).then(|| Value::Pairs(meta.metadata.clone())))
+        .with("headers", has_headers.then(|| CallValue::Headers(meta.headers.clone())))
+        .with("lists", has_headers.then_some(CallValue::Lists(lists)))
+        .with(
+            "metadata",
+            (!meta.metadata.is_empty()).then(|| CallValue::Pairs(meta.metadata.clone())),
+        )
         .with("chunk", chunk.map(|size| number(size.into())));
     let needs_meta = code.values.len() > plain_value_count || code.value("renamed").is_some();
     let form = if needs_meta { "meta" } else { "plain" };
-    code.with(form, Some(Value::Nothing))
+    code.with(form, Some(CallValue::Nothing))
 }
 
 #[cfg(test)]
@@ -434,7 +442,7 @@ mod tests {
 
     #[test]
     fn a_recreated_stream_has_no_earlier_configuration() {
-        let created = |at| DatedConfig { created: Time(at), config: Json::Null };
+        let created = |at| DatedConfig { created: Time(at), config: Value::Null };
         assert!(earlier(&created(1), Some(created(1))).is_some());
         assert_eq!(earlier(&created(2), Some(created(1))), None);
         assert_eq!(earlier(&created(2), None), None);

@@ -9,7 +9,7 @@ use super::language::Language;
 use super::layout::{Layout, Line, Literals, WIDTH, command, parse};
 use super::notes::{NOTES, Note};
 use super::shell;
-use super::value::{Assignment, Field, Value};
+use super::value::{Assignment, CallValue, Field};
 
 /// The commands whose arguments the CLI reads as Go templates.
 const TEMPLATE_COMMANDS: [&str; 2] = ["nats pub ", "nats request "];
@@ -26,7 +26,7 @@ pub struct Code {
     pub(super) region: Option<String>,
     /// The JetStream domain that the CLI has to name.
     pub(super) domain: Option<String>,
-    pub(super) values: Vec<(&'static str, Value)>,
+    pub(super) values: Vec<(&'static str, CallValue)>,
 }
 
 /// Code that is being written.
@@ -39,7 +39,7 @@ struct SourceText {
 }
 
 impl Code {
-    pub(super) fn new(call: &'static Call, values: Vec<(&'static str, Value)>) -> Self {
+    pub(super) fn new(call: &'static Call, values: Vec<(&'static str, CallValue)>) -> Self {
         Self { call, answer: None, is_only_answer: false, region: None, domain: None, values }
     }
 
@@ -47,14 +47,14 @@ impl Code {
     #[must_use]
     pub(super) fn repeated(mut self, count: u32) -> Self {
         if count > 1 {
-            self.values.push(("messages", Value::Number(count.into())));
+            self.values.push(("messages", CallValue::Number(count.into())));
         }
         self
     }
 
     /// Returns the call with an optional value, if there is one.
     #[must_use]
-    pub(super) fn with(mut self, name: &'static str, value: Option<Value>) -> Self {
+    pub(super) fn with(mut self, name: &'static str, value: Option<CallValue>) -> Self {
         self.values.extend(value.map(|value| (name, value)));
         self
     }
@@ -230,14 +230,14 @@ impl Code {
         with_optional_parts(template, |name| self.value(name).is_some())
     }
 
-    pub(super) fn value(&self, name: &str) -> Option<&Value> {
+    pub(super) fn value(&self, name: &str) -> Option<&CallValue> {
         self.values.iter().find(|(own, _)| *own == name).map(|(_, value)| value)
     }
 
     /// Returns the items for which `$name` stands in a template.
     fn expand_placeholder(&self, name: &str, language: Language) -> Vec<Line> {
         match (name, self.value("fields")) {
-            ("changes", Some(Value::Fields(fields))) => {
+            ("changes", Some(CallValue::Fields(fields))) => {
                 let terminator = if language == Language::Rust { ";" } else { "" };
                 let syntax = Assignment { prefix: "config.", operator: " = ", terminator };
                 let set = |field: &Field| field.set(language, syntax);
@@ -277,7 +277,7 @@ impl Code {
             let name = shell::comment_text(name);
             comments.push_str(&[language.comment(), " Not included: ", &name, "\n"].concat());
         }
-        if let Some(Value::Number(count)) = self.value("messages") {
+        if let Some(CallValue::Number(count)) = self.value("messages") {
             comments.push_str(&format!("{} The first of {count} messages.\n", language.comment()));
         }
         comments

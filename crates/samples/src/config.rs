@@ -4,32 +4,32 @@
 //!
 //! The options are read from the JSON of a configuration, so that a request and a stream are shown alike.
 
-use serde_json::Value as Json;
+use serde_json::Value;
 
 use super::Language;
 use super::layout::folded;
 use super::options::{EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED};
 use super::row::{CliForm, ConfigOption};
 use super::shell;
-use super::value::{Field, SPANS, TEXTS, Value};
+use super::value::{CallValue, Field, SPANS, TEXTS};
 use super::words::ENUMERATIONS;
 
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DEFAULT_DUPLICATE_WINDOW: i64 = 120_000_000_000;
 
-fn is_empty(value: &Json) -> bool {
+fn is_empty(value: &Value) -> bool {
     match value {
-        Json::Null => true,
-        Json::Bool(is_on) => !is_on,
-        Json::Number(number) => number.as_i64().is_some_and(|number| number <= 0),
-        Json::String(text) => text.is_empty(),
-        Json::Array(items) => items.is_empty(),
-        Json::Object(fields) => fields.values().all(is_empty),
+        Value::Null => true,
+        Value::Bool(is_on) => !is_on,
+        Value::Number(number) => number.as_i64().is_some_and(|number| number <= 0),
+        Value::String(text) => text.is_empty(),
+        Value::Array(items) => items.is_empty(),
+        Value::Object(fields) => fields.values().all(is_empty),
     }
 }
 
 /// Returns whether an option differs from its default.
-fn differs_from_default(option: &ConfigOption, config: &Json) -> bool {
+fn differs_from_default(option: &ConfigOption, config: &Value) -> bool {
     let value = &config[option.key];
     match option.key {
         // The backoff replaces the ack wait.
@@ -46,22 +46,22 @@ fn differs_from_default(option: &ConfigOption, config: &Json) -> bool {
 }
 
 /// Returns the value of an option; its default if the configuration does not name it.
-fn value_or_default(option: &ConfigOption, config: &Json) -> Json {
+fn value_or_default(option: &ConfigOption, config: &Value) -> Value {
     let value = &config[option.key];
     match option.default {
         Some(default) if value.is_null() => {
-            default.parse::<i64>().map_or_else(|_| Json::from(default), Json::from)
+            default.parse::<i64>().map_or_else(|_| Value::from(default), Value::from)
         }
         _ => value.clone(),
     }
 }
 
-fn is_changed(old: &Json, now: &Json) -> bool {
+fn is_changed(old: &Value, now: &Value) -> bool {
     old != now && !(is_empty(old) && is_empty(now))
 }
 
 /// Returns the options of a configuration that differ from the defaults, or from what they were.
-pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Field> {
+pub(super) fn options(table: &Table, now: &Value, was: Option<&Value>) -> Vec<Field> {
     let mut fields = Vec::new();
     for option in table.rows {
         let is_shown =
@@ -72,11 +72,11 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
             // An option that is removed gets an empty value.
             if new.is_null() {
                 new = match old {
-                    Some(Json::Array(_)) => Json::Array(Vec::new()),
-                    Some(Json::Number(_)) => Json::from(0),
-                    Some(Json::String(_)) => Json::String(String::new()),
-                    Some(Json::Bool(_)) => Json::Bool(false),
-                    _ => Json::Null,
+                    Some(Value::Array(_)) => Value::Array(Vec::new()),
+                    Some(Value::Number(_)) => Value::from(0),
+                    Some(Value::String(_)) => Value::String(String::new()),
+                    Some(Value::Bool(_)) => Value::Bool(false),
+                    _ => Value::Null,
                 };
             }
             fields.push(Field { option, value: value(option, &new) });
@@ -90,56 +90,56 @@ pub(super) fn options(table: &Table, now: &Json, was: Option<&Json>) -> Vec<Fiel
             is_empty(value) || matches!(value.as_str(), Some("none" | "instant" | "default"));
         let is_new = was.is_none_or(|was| is_changed(&was[key], value));
         if !is_known(key) && !is_default && is_new {
-            fields.push(Field { option: &UNNAMED, value: Value::UnknownOption(key.clone()) });
+            fields.push(Field { option: &UNNAMED, value: CallValue::UnknownOption(key.clone()) });
         }
     }
     fields
 }
 
 /// Returns the value of an option.
-pub(super) fn value(option: &ConfigOption, json: &Json) -> Value {
+pub(super) fn value(option: &ConfigOption, json: &Value) -> CallValue {
     let nested = match option.key {
         "mirror" | "sources" => &SOURCE,
         "external" => &EXTERNAL,
         _ => &TRANSFORM,
     };
     match json {
-        Json::Null => Value::Nothing,
-        Json::Bool(is_on) => Value::Flag(*is_on),
-        Json::Number(number) => {
+        Value::Null => CallValue::Nothing,
+        Value::Bool(is_on) => CallValue::Flag(*is_on),
+        Value::Number(number) => {
             let number = number.as_i64().unwrap_or(i64::MAX);
             if option.is_duration {
-                Value::Span(number.max(0))
+                CallValue::Span(number.max(0))
             } else {
                 // Zero means no limit, too.
-                Value::Number(if number > 0 { number } else { -1 })
+                CallValue::Number(if number > 0 { number } else { -1 })
             }
         }
-        Json::String(text) => word(option, text).unwrap_or_else(|| Value::Text(text.clone())),
-        Json::Array(items) => {
+        Value::String(text) => word(option, text).unwrap_or_else(|| CallValue::Text(text.clone())),
+        Value::Array(items) => {
             let opening = match option.key {
                 "sources" | "subject_transforms" => nested.list_start,
                 "backoff" => &SPANS,
                 _ => &TEXTS,
             };
-            Value::List(opening, items.iter().map(|item| value(option, item)).collect())
+            CallValue::List(opening, items.iter().map(|item| value(option, item)).collect())
         }
-        Json::Object(_) => {
+        Value::Object(_) => {
             let fields = options(&nested.fields, json, None);
-            Value::Object(&nested.object, fields, origin_flags(option, json))
+            CallValue::Object(&nested.object, fields, origin_flags(option, json))
         }
     }
 }
 
 /// Returns a text as one of the words that an option takes, if it is one.
-fn word(option: &ConfigOption, text: &str) -> Option<Value> {
+fn word(option: &ConfigOption, text: &str) -> Option<CallValue> {
     let enumeration = ENUMERATIONS.iter().find(|it| it.key == option.key)?;
     let word = enumeration.words.iter().find(|word| word.json == text)?;
-    Some(Value::Word { prefix: &enumeration.prefix, word })
+    Some(CallValue::Word { prefix: &enumeration.prefix, word })
 }
 
 /// Returns the CLI's flags for a mirror or source: that of a stream as JSON, that of a bucket by its name.
-fn origin_flags(option: &ConfigOption, origin: &Json) -> String {
+fn origin_flags(option: &ConfigOption, origin: &Value) -> String {
     let flag = format!("--{}", option.name(Language::Cli).unwrap_or_default());
     if option.cli_form == CliForm::BucketName
         && let Some(name) = origin["name"].as_str()
@@ -154,7 +154,7 @@ fn origin_flags(option: &ConfigOption, origin: &Json) -> String {
     // The server writes `deliver` even if it is empty, so it is removed here.
     let json = origin.to_string().replace(",\"deliver\":\"\"", "");
     let lines = folded(&json);
-    if json.contains(shell::needs_escape) || serde_json::from_str::<Json>(&lines).is_err() {
+    if json.contains(shell::needs_escape) || serde_json::from_str::<Value>(&lines).is_err() {
         return shell::flag(&flag, &json);
     }
     format!("{flag} {}", shell::single_quote(&lines))

@@ -300,7 +300,7 @@ fn a_flag_keeps_its_value() {
     assert_eq!(cli(&key("a", Some(3))), "nats kv get b a --revision 3\n");
     assert_eq!(cli(&key("-a", Some(3))), "nats kv get b --revision 3 -- -a\n");
     let described = build::object("files", "a", ObjectCall::Put, &Default::default())
-        .with("description", Some(value::Value::Text("-x".to_owned())));
+        .with("description", Some(value::CallValue::Text("-x".to_owned())));
     assert_eq!(cli(&described), "nats object put files a --description=-x\n");
 }
 

@@ -16,7 +16,7 @@ const MAX_LIST_WIDTH: usize = 44;
 
 /// A value in a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Value {
+pub(super) enum CallValue {
     Text(String),
     /// A message's body, which most clients take as bytes.
     Payload(String),
@@ -60,7 +60,7 @@ pub(super) struct ObjectSyntax {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Field {
     pub(super) option: &'static ConfigOption,
-    pub(super) value: Value,
+    pub(super) value: CallValue,
 }
 
 /// The code around the name and the value of an option that is set.
@@ -95,7 +95,7 @@ fn items(fields: &[Field], language: Language) -> Vec<Line> {
     fields.iter().filter_map(|field| field.set(language, syntax)).collect()
 }
 
-impl Value {
+impl CallValue {
     /// Returns it as items of a call.
     pub(super) fn items(&self, language: Language) -> Vec<Line> {
         match self {
@@ -281,7 +281,7 @@ impl Field {
     /// Returns its name in a language; `None` if the language does not have the option or its value.
     fn name(&self, language: Language) -> Option<&'static str> {
         match &self.value {
-            Value::Word { word, .. } if word.names.for_language(language).is_none() => None,
+            CallValue::Word { word, .. } if word.names.for_language(language).is_none() => None,
             _ => self.option.name(language),
         }
     }
@@ -302,9 +302,9 @@ impl Field {
         let is_millis = language == Language::JavaScript && self.option.is_millis_in_javascript;
         let rust_form = (language == Language::Rust).then_some(self.option.rust_form);
         match (&self.value, rust_form) {
-            (Value::Span(nanos), _) if is_millis => text(&(nanos / 1_000_000).to_string()),
-            (Value::Nothing, _) => self.value.owned_expression(language),
-            (Value::Number(start), Some(RustForm::StartSequence)) => group(
+            (CallValue::Span(nanos), _) if is_millis => text(&(nanos / 1_000_000).to_string()),
+            (CallValue::Nothing, _) => self.value.owned_expression(language),
+            (CallValue::Number(start), Some(RustForm::StartSequence)) => group(
                 "consumer::DeliverPolicy::ByStartSequence {",
                 vec![text(&format!("start_sequence: {start}"))],
             ),
@@ -320,30 +320,30 @@ impl Field {
     fn add_flags(&self, words: &mut Vec<String>) {
         let Some(name) = self.name(Language::Cli) else { return };
         match &self.value {
-            Value::Nothing | Value::Flag(false) => {
+            CallValue::Nothing | CallValue::Flag(false) => {
                 words.push(format!("--no-{}", name.trim_end_matches('-')));
             }
-            Value::Flag(true) => words.push(format!("--{name}")),
-            Value::Object(_, fields, _) if self.option.cli_form == CliForm::FlagPerField => {
+            CallValue::Flag(true) => words.push(format!("--{name}")),
+            CallValue::Object(_, fields, _) if self.option.cli_form == CliForm::FlagPerField => {
                 for field in fields {
                     let suffix = field.name(Language::Cli).unwrap_or_default();
                     words.push(field.value.flag(&[name, suffix].concat()));
                 }
             }
-            Value::List(opening, values) if **opening == SPANS => {
+            CallValue::List(opening, values) if **opening == SPANS => {
                 words.extend(linear_backoff_flags(values))
             }
-            Value::List(_, values) if matches!(values.first(), Some(Value::Object(..))) => {
+            CallValue::List(_, values) if matches!(values.first(), Some(CallValue::Object(..))) => {
                 words.extend(values.iter().map(|value| value.flag(name)));
             }
-            Value::List(_, values)
+            CallValue::List(_, values)
                 if name == "subjects" && self.value.argument().len() > MAX_LIST_WIDTH =>
             {
                 words.extend(values.iter().map(|value| value.flag(name)));
             }
             // An empty value is left out: a single filter is emptied when several replace it, and those have
             // their own flag.
-            Value::Text(_) | Value::List(..) if self.value.argument().is_empty() => {}
+            CallValue::Text(_) | CallValue::List(..) if self.value.argument().is_empty() => {}
             value => words.push(value.flag(name)),
         }
     }
@@ -351,8 +351,8 @@ impl Field {
 
 /// Returns the CLI's flags for this list of waits, if they grow evenly. The CLI divides the range by the
 /// number of waits, starting from the shortest, so it never reaches the longest.
-fn linear_backoff_flags(waits: &[Value]) -> Vec<String> {
-    let nanos = |value: &Value| if let Value::Span(nanos) = value { *nanos } else { 0 };
+fn linear_backoff_flags(waits: &[CallValue]) -> Vec<String> {
+    let nanos = |value: &CallValue| if let CallValue::Span(nanos) = value { *nanos } else { 0 };
     let waits: Vec<i64> = waits.iter().map(nanos).collect();
     let [first, rest @ ..] = waits.as_slice() else { return vec!["--backoff none".to_owned()] };
     let Some(step) = rest.first().and_then(|second| second.checked_sub(*first)) else {
@@ -455,7 +455,7 @@ mod tests {
         let python =
             |text: &str| {
                 let mut out = String::new();
-                let line = Value::Payload(text.to_owned()).items(Language::Python).concat();
+                let line = CallValue::Payload(text.to_owned()).items(Language::Python).concat();
                 super::super::layout::Layout { language: Language::Python, max_width: 60 }
                     .write_flat(&line, crate::layout::Literals::Keep, &mut out);
                 out
@@ -487,7 +487,7 @@ mod tests {
     fn the_cli_makes_waits_that_grow_evenly() {
         let secs = |list: &[i64]| {
             linear_backoff_flags(
-                &list.iter().map(|n| Value::Span(n * 1_000_000_000)).collect::<Vec<_>>(),
+                &list.iter().map(|n| CallValue::Span(n * 1_000_000_000)).collect::<Vec<_>>(),
             )
         };
         assert_eq!(secs(&[2, 5, 8])[2..], ["--backoff-min 2s", "--backoff-max 11s"]);

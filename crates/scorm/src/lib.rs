@@ -31,7 +31,7 @@ pub const SITE_FOLDER: &str = "windtunnel/";
 
 /// The content of a file in the package.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Content {
+pub enum FileContent {
     /// A generated text.
     Text(String),
     /// The content of the site's file with this path.
@@ -46,8 +46,8 @@ pub enum Content {
 }
 
 /// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
-pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Content> {
-    let copy = |path: &str| (format!("site/{path}"), Content::SiteFile(path.to_owned()));
+pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, FileContent> {
+    let copy = |path: &str| (format!("site/{path}"), FileContent::SiteFile(path.to_owned()));
     let mut files: BTreeMap<_, _> =
         listed.lines().filter(|path| !path.starts_with(PROGRAMS)).map(copy).collect();
     for (path, text) in [
@@ -55,47 +55,52 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, Conte
         ("launch.js", include_str!("launch.js")),
         ("index.html", &pages::index(title, units)),
     ] {
-        files.insert(path.to_owned(), Content::Text(text.to_owned()));
+        files.insert(path.to_owned(), FileContent::Text(text.to_owned()));
     }
     let shared: Vec<String> = files.keys().cloned().collect();
     let mut items = Vec::new();
     for (n, unit) in units.iter().enumerate() {
         let mut unit_files: BTreeMap<_, _> =
             unit.files(listed).iter().map(|path| copy(path)).collect();
-        let page = Content::SitePage { file: unit.site_page(), markdown: unit.markdown.clone() };
+        let page =
+            FileContent::SitePage { file: unit.site_page(), markdown: unit.markdown.clone() };
         unit_files.insert(unit.packed_page(n), page);
         items.push(manifest::Item {
             title: &unit.lesson.title,
             launch: pages::launch_file(n),
             files: unit_files.keys().cloned().collect(),
         });
-        files.insert(pages::launch_file(n), Content::Text(pages::launch(unit, n)));
+        files.insert(pages::launch_file(n), FileContent::Text(pages::launch(unit, n)));
         files.extend(unit_files);
     }
     files.insert(
         "imsmanifest.xml".to_owned(),
-        Content::Text(manifest::write(title, &items, &shared)),
+        FileContent::Text(manifest::write(title, &items, &shared)),
     );
     files
 }
 
 /// Returns the files of a copy of the whole site, whose pages play any lesson. `listed` is the text of
 /// [`SITE_FILE_LIST`].
-pub fn plan_site(listed: &str) -> BTreeMap<String, Content> {
+pub fn plan_site(listed: &str) -> BTreeMap<String, FileContent> {
     plan_copy(listed.lines(), include_str!("site-readme.txt"))
 }
 
 /// Returns the files that an author's own figures need. `listed` is the text of [`FILE_LIST`].
-pub fn plan_figures(listed: &str) -> BTreeMap<String, Content> {
+pub fn plan_figures(listed: &str) -> BTreeMap<String, FileContent> {
     let is_needed = |path: &&str| !path.starts_with(PROGRAMS) && !path.ends_with("/index.json");
     let paths = listed.lines().filter(is_needed).chain([page::EMBED, "embed.js"]);
     plan_copy(paths, include_str!("figures-readme.txt"))
 }
 
-fn plan_copy<'a>(paths: impl Iterator<Item = &'a str>, readme: &str) -> BTreeMap<String, Content> {
-    let copy = |path: &str| (format!("{SITE_FOLDER}{path}"), Content::SiteFile(path.to_owned()));
+fn plan_copy<'a>(
+    paths: impl Iterator<Item = &'a str>,
+    readme: &str,
+) -> BTreeMap<String, FileContent> {
+    let copy =
+        |path: &str| (format!("{SITE_FOLDER}{path}"), FileContent::SiteFile(path.to_owned()));
     let mut files: BTreeMap<_, _> = paths.map(copy).collect();
-    files.insert("README.txt".to_owned(), Content::Text(readme.to_owned()));
+    files.insert("README.txt".to_owned(), FileContent::Text(readme.to_owned()));
     files
 }
 
@@ -142,7 +147,7 @@ mod tests {
 
     const LISTED: &str = "a.wasm\nprograms/sandbox.js\nprograms/python/worker.js";
 
-    fn planned(text: &str, is_own: bool) -> BTreeMap<String, Content> {
+    fn planned(text: &str, is_own: bool) -> BTreeMap<String, FileContent> {
         let lesson = Lesson::parse("one.md", text).unwrap();
         plan("Q&A", &[Unit { lesson, markdown: is_own.then(|| text.to_owned()) }], LISTED)
     }
@@ -150,7 +155,7 @@ mod tests {
     #[test]
     fn a_package_holds_only_what_its_lessons_load_and_its_manifest_lists_all() {
         let mut files = planned(TEMPLATE, false);
-        let Some(Content::Text(manifest)) = files.remove("imsmanifest.xml") else {
+        let Some(FileContent::Text(manifest)) = files.remove("imsmanifest.xml") else {
             panic!("no manifest")
         };
         let of_site: Vec<_> = files.keys().filter_map(|path| path.strip_prefix("site/")).collect();

@@ -7,7 +7,7 @@ use windtunnel_model::{ChartView, Point};
 use windtunnel_text::short;
 
 use super::Shape;
-use super::plot::{Steps, round_up, rule, stretched_box, text};
+use super::plot::{StepLine, round_up, rule, stretched_box, text};
 
 /// The least number at the upper edge. Otherwise a single message would look like a full stream.
 const MIN_TOP: f64 = 5.0;
@@ -26,7 +26,7 @@ pub fn chart(view: &ChartView) -> Vec<Shape> {
     let values = view.samples.iter().chain([&view.value]);
     let values: Vec<Option<f64>> = values.map(|value| value.map(|it| it as f64)).collect();
     let place = |index: usize| view.place(view.first_at + ChartView::INTERVAL * index as u64);
-    let steps = Steps::new(&values, top, place);
+    let steps = StepLine::new(&values, top, place);
     vec![
         rule("chart-grid", Point::new(0.0, 1.0), Point::new(1.0, 1.0)),
         stretched_box()

@@ -1,6 +1,6 @@
 //! The lines on the stage: links between processes, and flows between streams.
 
-use windtunnel_model::{AppArrow, FlowLine, LinkKind, LinkLine, LinkState, Path, Point, px};
+use windtunnel_model::{AppArrow, FlowLine, LinkLine, LinkLineKind, LinkState, Path, Point, px};
 use windtunnel_query::copies::flow::FlowState;
 
 use super::shape::{Shape, classes};
@@ -11,10 +11,10 @@ const HALF_BAND: f64 = 15.0;
 /// Draws a link, without its label.
 pub(crate) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
     let kind = match link.kind {
-        LinkKind::Route => "link route",
-        LinkKind::Access => "link access",
-        LinkKind::Leaf => "link leaf",
-        LinkKind::Gateway => "link gateway",
+        LinkLineKind::Route => "link route",
+        LinkLineKind::Access => "link access",
+        LinkLineKind::Leaf => "link leaf",
+        LinkLineKind::Gateway => "link gateway",
     };
     let flags = [
         ("lossy", link.state == LinkState::Lossy),
@@ -29,8 +29,8 @@ pub(crate) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
     let (gap, ticks) = fault_sign(link);
     // A gateway is a double line. In a band, these are the edges, so that the arrow runs between them.
     let core = match (link.kind, link.is_band) {
-        (LinkKind::Gateway, false) => Some(Shape::path("link__core", path_data.clone())),
-        (LinkKind::Gateway, true) => Some(Shape::path("link__edges", band_edges(link))),
+        (LinkLineKind::Gateway, false) => Some(Shape::path("link__core", path_data.clone())),
+        (LinkLineKind::Gateway, true) => Some(Shape::path("link__edges", band_edges(link))),
         _ => None,
     };
     Shape::entity(&link.entity, classes(kind, &flags))
@@ -52,7 +52,7 @@ fn band_edges(link: &LinkLine) -> String {
 
 /// Draws the label of a link. It is a separate shape, so that it can lie above all lines.
 pub(crate) fn link_label(link: &LinkLine) -> Option<Shape> {
-    let class = if link.kind == LinkKind::Leaf { "link__pill leaf" } else { "link__pill" };
+    let class = if link.kind == LinkLineKind::Leaf { "link__pill leaf" } else { "link__pill" };
     let pill = Shape::pill(class, link.pill.as_ref()?);
     let id = link.entity.id();
     Some(pill.key(format!("label {id}")).attr("data-entity", id))
@@ -100,8 +100,8 @@ fn fault_sign(link: &LinkLine) -> (String, String) {
     // Faults between regions get longer ticks, so that they stand out.
     let half_length = match link.kind {
         _ if link.is_band => 22.0,
-        LinkKind::Leaf | LinkKind::Gateway => 11.0,
-        LinkKind::Route | LinkKind::Access => 6.5,
+        LinkLineKind::Leaf | LinkLineKind::Gateway => 11.0,
+        LinkLineKind::Route | LinkLineKind::Access => 6.5,
     };
     let tick_at = |t: f64| {
         let p = link.path.point(t);

@@ -36,9 +36,9 @@ struct Step {
 
 /// A line of steps, with gaps where it has no value.
 #[derive(Debug)]
-pub struct Steps(Vec<Step>);
+pub struct StepLine(Vec<Step>);
 
-impl Steps {
+impl StepLine {
     /// Creates the line of one value for each interval. `top` is the value at the upper edge, and `place`
     /// returns where the interval with an index begins.
     pub fn new(values: &[Option<f64>], top: f64, place: impl Fn(usize) -> f64) -> Self {
@@ -82,7 +82,7 @@ impl Steps {
     }
 }
 
-/// Returns the element that stretches the paths of [`Steps`] over the plot.
+/// Returns the element that stretches the paths of [`StepLine`] over the plot.
 pub fn stretched_box() -> Shape {
     Shape::new("svg")
         .attr("viewBox", format!("0 0 {BOX} {BOX}"))

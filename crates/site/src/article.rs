@@ -6,7 +6,7 @@
 use anyhow::{Context, Result};
 use maud::{Markup, PreEscaped, html};
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
-use windtunnel_lesson::course::{self, Topic};
+use windtunnel_lesson::course::{self, CourseTopic};
 use windtunnel_lesson::page;
 
 use crate::article_figure::{self, Placed};
@@ -38,7 +38,7 @@ pub(crate) fn tour(catalog: &Catalog, is_draft: bool) -> Result<Page> {
 }
 
 /// Returns the page of a topic's chapter.
-pub(crate) fn chapter(topic: Topic, catalog: &Catalog, is_draft: bool) -> Result<Page> {
+pub(crate) fn chapter(topic: CourseTopic, catalog: &Catalog, is_draft: bool) -> Result<Page> {
     let number = 1 + course::topics().take_while(|other| *other != topic).count();
     let place =
         html! { a href="./#learn" { "Chapter " (number) " of " (course::topics().count()) } };
@@ -156,7 +156,7 @@ fn address(link: &str) -> Option<String> {
 }
 
 /// Draws *Next*, and the other ways through a topic.
-fn ending(topic: Topic, catalog: &Catalog) -> Markup {
+fn ending(topic: CourseTopic, catalog: &Catalog) -> Markup {
     let playground = page::for_lesson(topic.playground.file);
     let challenge = topic.challenge().and_then(|name| catalog.entry(name));
     let lessons: Vec<_> = topic.lessons().filter_map(|name| catalog.entry(name)).collect();

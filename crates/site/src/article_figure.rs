@@ -11,7 +11,7 @@ use windtunnel_engine::world::World;
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_lesson::third_party::link;
 use windtunnel_lesson::{Lesson, page, parse_snippet};
-use windtunnel_player::embed::{Embed, Subject, USUAL_FIGURE_HEIGHT};
+use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
 use windtunnel_player::{Player, lesson_editor};
 use windtunnel_samples::{self as samples, Code, Language};
 
@@ -48,7 +48,7 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
         summary: placed.description.clone(),
         is_figure: true,
         starts_by_itself: lesson_editor::has_steady_traffic(figure),
-        ..Embed::new(Subject::Lesson(placed.file.clone()), &figure.title)
+        ..Embed::new(EmbedContent::Lesson(placed.file.clone()), &figure.title)
     };
     let codes = codes(&placed.calls, figure)?;
     let name = page::name(&placed.file).trim_start_matches(FIGURE_FOLDER);

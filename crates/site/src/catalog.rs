@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
 use windtunnel_lesson::index::{self, CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
-use windtunnel_lesson::playground::{self, FIGURE_FOLDER, Published};
+use windtunnel_lesson::playground::{self, FIGURE_FOLDER, PublishedPlayground};
 use windtunnel_lesson::{Lesson, page};
 
 /// The five lists, each in its order.
@@ -28,7 +28,7 @@ impl Catalog {
         let lessons = list("index.json")?;
         let challenges = list(&format!("{CHALLENGE_FOLDER}index.json"))?;
         let talks = list(&format!("{TALK_FOLDER}index.json"))?;
-        let parse = |it: Published| Lesson::parse(it.file, it.text).map(Arc::new);
+        let parse = |it: PublishedPlayground| Lesson::parse(it.file, it.text).map(Arc::new);
         let playgrounds = playground::ALL.into_iter().map(parse).collect::<Result<_, _>>()?;
         let figures = read_figures(folder)?;
         Ok(Self { folder: folder.to_owned(), lessons, challenges, talks, playgrounds, figures })

@@ -2,7 +2,7 @@
 //! so the same style sheets lay it out, and nothing moves when the engine takes over.
 
 use maud::{Markup, html};
-use windtunnel_lesson::course::Topic;
+use windtunnel_lesson::course::CourseTopic;
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::Player;
 use windtunnel_player::drawer::DrawerTab;
@@ -33,7 +33,9 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                         @if let Some(view) = &model.status_table { (status_table::draw(view)) }
                     }
                     div .playground__foot {}
-                    @if let Some(challenge) = Topic::of(&playground.file).and_then(Topic::challenge) {
+                    @if let Some(challenge) = CourseTopic::of(&playground.file)
+                        .and_then(CourseTopic::challenge)
+                    {
                         div .playground__way {
                             button type="button" .playground__try inert { "Things to try" }
                             a .playground__next href=(page::for_lesson(challenge)) { "Next: Challenge →" }
@@ -63,7 +65,7 @@ fn tab_button(tab: DrawerTab) -> Markup {
 }
 
 fn header(current: &Lesson) -> Markup {
-    let link = |class: &str, target: playground::Published| {
+    let link = |class: &str, target: playground::PublishedPlayground| {
         let is_current = (*target.file == *current.file).then_some("page");
         let href = page::for_lesson(target.file);
         html! { a class=(class) href=(href) aria-current=[is_current] { (target.title()) } }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use anyhow::{Result, ensure};
 use maud::{Markup, html};
-use windtunnel_lesson::course::{self, Topic};
+use windtunnel_lesson::course::{self, CourseTopic};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
@@ -163,7 +163,7 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
 }
 
 /// Draws the card that leads to a topic's chapter. Its lessons and its challenge are folded.
-fn card(topic: Topic, playground: &Lesson, catalog: &Catalog) -> Markup {
+fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Markup {
     let entries = topic.lessons().chain(topic.challenge()).filter_map(|name| catalog.entry(name));
     let lessons = count(topic.lessons().count() as u64, "lesson");
     html! {

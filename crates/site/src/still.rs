@@ -5,7 +5,7 @@ use std::sync::Arc;
 use anyhow::Result;
 use maud::{Markup, html};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
-use windtunnel_lesson::prose::{Block, StyledText, Target};
+use windtunnel_lesson::prose::{Block, LinkTarget, StyledText};
 use windtunnel_lesson::{Lesson, Part, check, page};
 use windtunnel_model::ViewModel;
 use windtunnel_player::{LessonCommand, Player, PlayerCommand};
@@ -308,7 +308,7 @@ fn words(text: &[StyledText]) -> Markup {
     };
     html! {
         @for words in text {
-            @if let Some(Target::Page(url)) = &words.target { a href=(url) { (styled(words)) } }
+            @if let Some(LinkTarget::Page(url)) = &words.target { a href=(url) { (styled(words)) } }
             @else { (styled(words)) }
         }
     }

@@ -20,12 +20,12 @@ mod script;
 mod trigger;
 
 pub use changes::{
-    CHANGES, Change, ChangeKind, ChangeLine, Configured, Offer, Offers, Survey, Target, Value,
-    kinds,
+    CHANGES, Change, ChangeKind, ChangeLine, ChangeOffer, ConfigTarget, Configured, Offers, Survey,
+    Value, kinds,
 };
 pub use remark::{Remark, RemarkKind};
 pub use repeat::{OtherLeader, Repeat, Repeated};
-pub use run::{Run, TooLarge};
+pub use run::{RecordedRun, TooLarge};
 pub use script::Script;
 
 #[cfg(test)]

@@ -16,10 +16,10 @@ use windtunnel_engine::world::{Gate, Input, Workers, World};
 use super::changes::{self, Change, Configured, Plan};
 use super::remark::{Remark, RemarkKind};
 use super::roles::ServerMapping;
-use super::run::Run;
+use super::run::RecordedRun;
 use super::runner::{EndedCall, Runner};
 use super::script::{FailedCall, Script, check_applies, hit_server, setup_failures, streams_on};
-use super::trigger::{Awaited, KeyEvent, Trigger, is_election};
+use super::trigger::{AwaitedEvent, KeyEvent, Trigger, is_election};
 
 /// How much longer than in the original a trigger may take: enough for a few elections or ack waits.
 const MAX_EXTRA_WAIT: Span = Span::secs(120);
@@ -36,7 +36,7 @@ const HOPS_AFTER_ELECTION: u64 = 6;
 #[derive(Debug)]
 pub struct Repeated {
     /// The new run.
-    pub run: Run,
+    pub run: RecordedRun,
     /// The world at its beginning.
     pub start: World,
     /// The world at its end.
@@ -67,7 +67,7 @@ pub struct OtherLeader {
 struct Lookahead {
     runner: Runner,
     calls: Vec<usize>,
-    events: Vec<Awaited>,
+    events: Vec<AwaitedEvent>,
     /// The number of steps beyond the time of the action in the original.
     overdue_steps: u32,
 }
@@ -258,7 +258,8 @@ impl Repeat {
         let mut inputs = [self.inputs.as_slice(), &self.runner.answers].concat();
         inputs.sort_by_key(|logged| logged.position);
         let world = self.runner.world.clone();
-        let run = Run { topology: self.plan.topology.clone(), inputs, end: world.position() };
+        let run =
+            RecordedRun { topology: self.plan.topology.clone(), inputs, end: world.position() };
         for (program, current) in run.libraries() {
             if let Some(recorded) = self.script.libraries.get(&program)
                 && let Some(change) = LibraryChange::between(recorded, &current)

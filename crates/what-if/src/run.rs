@@ -14,7 +14,7 @@ const MAX_BYTES: usize = 4_000_000;
 
 /// Everything that defines a run, bit for bit.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Run {
+pub struct RecordedRun {
     /// The world it begins in, with the seed.
     pub topology: Topology,
     /// Its inputs, in order.
@@ -23,7 +23,7 @@ pub struct Run {
     pub end: u64,
 }
 
-impl Run {
+impl RecordedRun {
     /// Returns a copy without the replies of programs, which reply again when the run is repeated.
     #[must_use]
     pub fn without_replies(&self) -> Self {

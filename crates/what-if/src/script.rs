@@ -13,7 +13,7 @@ use windtunnel_engine::world::{Input, StreamView, TopologyError, World};
 
 use super::changes::Configured;
 use super::roles::Roles;
-use super::run::Run;
+use super::run::RecordedRun;
 use super::runner::{CallFailure, EndedCall, Leaders, Runner};
 use super::trigger::{Trigger, TriggerFinder};
 
@@ -44,7 +44,7 @@ pub(crate) struct FailedCall {
 #[derive(Debug)]
 pub struct Script {
     /// The run, without the replies of programs.
-    pub run: Run,
+    pub run: RecordedRun,
     /// The world at its beginning.
     pub start: World,
     /// The world at its end.
@@ -73,7 +73,7 @@ impl Script {
     /// # Errors
     /// Why its world is invalid.
     pub async fn analyse(
-        run: Run,
+        run: RecordedRun,
         meter: &Meter,
         report: impl Fn(u64),
     ) -> Result<Self, TopologyError> {
@@ -100,7 +100,7 @@ impl Script {
     ///
     /// # Errors
     /// Why its world is invalid.
-    pub fn from_run(run: Run) -> Result<Self, TopologyError> {
+    pub fn from_run(run: RecordedRun) -> Result<Self, TopologyError> {
         block_on(async |meter| Self::analyse(run, meter, |_| {}).await)
     }
 }
@@ -108,7 +108,7 @@ impl Script {
 /// A run that is being analysed.
 #[derive(Debug)]
 struct Analysis {
-    run: Run,
+    run: RecordedRun,
     /// The replies of programs that are still to come.
     replies: VecDeque<LoggedInput<Input>>,
     runner: Runner,
@@ -124,7 +124,7 @@ struct Analysis {
 
 impl Analysis {
     /// Begins to analyse a run in its first world.
-    fn new(run: Run, world: World) -> Self {
+    fn new(run: RecordedRun, world: World) -> Self {
         let runner = Runner::new(world);
         Self {
             start: runner.world.clone(),
@@ -228,7 +228,7 @@ impl Analysis {
 /// results count as a retry, and the same single message again after a stream has rejected it. `world` is the
 /// one at the end of the run.
 fn first_tries(
-    run: &Run,
+    run: &RecordedRun,
     world: &World,
     calls: &BTreeMap<usize, EndedCall>,
 ) -> BTreeMap<usize, usize> {

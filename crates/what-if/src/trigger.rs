@@ -121,7 +121,7 @@ fn stream_event<'a>(
 
 /// An event to wait for.
 #[derive(Debug, Clone)]
-pub(crate) struct Awaited {
+pub(crate) struct AwaitedEvent {
     pub(crate) key_event: KeyEvent,
     /// The number of times it has to happen.
     pub(crate) times: u64,
@@ -137,7 +137,7 @@ pub(crate) struct Trigger {
     /// The earlier actions whose calls ended.
     pub(crate) calls: Vec<usize>,
     /// The elections, and the event that the action follows.
-    pub(crate) events: Vec<Awaited>,
+    pub(crate) events: Vec<AwaitedEvent>,
     /// The number of steps at the action's own time that came before it.
     pub(crate) steps: u64,
 }
@@ -205,12 +205,12 @@ impl TriggerFinder {
         let now = runner.world.now();
         let elections =
             self.seen.into_values().flatten().filter(|seen| is_election(&seen.key_event));
-        let mut events: Vec<Awaited> = elections
-            .map(|seen| Awaited { key_event: seen.key_event, times: 1, delay: None })
+        let mut events: Vec<AwaitedEvent> = elections
+            .map(|seen| AwaitedEvent { key_event: seen.key_event, times: 1, delay: None })
             .collect();
         let just_now = self.last.filter(|(_, at)| *at == now).map(|(occurrence, _)| occurrence);
         if let Some(Occurrence { key_event, times, at }) = just_now.or(self.last_effect) {
-            events.push(Awaited { key_event, times, delay: Some(now.since(at)) });
+            events.push(AwaitedEvent { key_event, times, delay: Some(now.since(at)) });
         }
         let calls = runner.ended.keys().copied().collect();
         Trigger { gap: now.since(self.since), calls, events, steps: runner.steps_at(now) }

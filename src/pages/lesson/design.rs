@@ -4,13 +4,13 @@ use leptos::prelude::*;
 use windtunnel_model::lesson::{ActionText, DesignView, GoalView, TestState, TestView};
 use windtunnel_player::{LessonCommand, PlayerCommand};
 
-use super::hint::Hint;
+use super::hint::HintParts;
 use super::inline::words;
 use super::speech::text_of;
 use super::text::show_failed_test;
 use crate::actions::command_link::command_words;
 use crate::controls::ControlList;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -33,16 +33,16 @@ pub(super) fn design(player: PlayerHandle, goal: GoalView) -> AnyView {
         Some(miss) => Some(text_of(&miss.reason)),
         None => design.read().as_ref().and_then(spoken_verdict),
     };
-    player.announcer.watch(Topic::Task, spoken);
+    player.announcer.watch(AnnouncementPart::Task, spoken);
     let run_tests = move |_| {
         send(LessonCommand::RunTests);
         // An unchanged design gets the same verdict, which would not be announced or scrolled to again.
-        player.announcer.say(Topic::Task, &untrack(spoken).unwrap_or_default());
+        player.announcer.say(AnnouncementPart::Task, &untrack(spoken).unwrap_or_default());
         request_animation_frame(show_failed_test);
     };
     let count = Memo::new(move |_| design.read().as_ref().map_or(0, |it| it.tests.len()));
     let rows = move || (0..count.get()).map(|index| test_row(player, design, index)).collect_view();
-    let hint = Hint::new(player, hint);
+    let hint = HintParts::new(player, hint);
     let solution = match design.get_untracked() {
         Some(design) if was_helped => Some(solution_lines(design.solution)),
         _ => None,

@@ -7,11 +7,11 @@ use windtunnel_model::lesson::{GoalView, TestState};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::{LessonCommand, PlayerCommand};
 
-use super::hint::Hint;
+use super::hint::HintParts;
 use super::inline::words;
 use super::speech::text_of;
 use super::text::show_open_part;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::drafts::Drafts;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
@@ -44,7 +44,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
             }
         })
     };
-    player.announcer.watch(Topic::Task, move || match &*state.read() {
+    player.announcer.watch(AnnouncementPart::Task, move || match &*state.read() {
         TestState::None => None,
         TestState::Running(_) => Some("The test is running.".to_owned()),
         TestState::Failed(why) => Some(format!("Not yet. {}", text_of(why))),
@@ -70,7 +70,7 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         let exercise = drafts.exercise.get();
         open(exercise.map(|it| if shows_solution() { it.start } else { it.solution }));
     };
-    let hint = Hint::new(player, hint);
+    let hint = HintParts::new(player, hint);
     let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {
         <div class="sheet goal" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">

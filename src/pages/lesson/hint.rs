@@ -6,16 +6,16 @@ use windtunnel_model::lesson::WordsView;
 use super::inline::words;
 use super::speech::text_of;
 use super::text::show_open_part;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 
 /// The two parts of a hint, which stand apart in a task. Both are empty if the task has no hint.
-pub(super) struct Hint {
+pub(super) struct HintParts {
     pub(super) button: AnyView,
     pub(super) text: AnyView,
 }
 
-impl Hint {
+impl HintParts {
     pub(super) fn new(player: PlayerHandle, hint: Option<Vec<WordsView>>) -> Self {
         let Some(hint) = hint else {
             return Self { button: ().into_any(), text: ().into_any() };
@@ -25,7 +25,7 @@ impl Hint {
         let toggle = move |_| {
             is_shown.update(|is_shown| *is_shown = !*is_shown);
             if is_shown.get_untracked() {
-                player.announcer.say(Topic::Task, &spoken);
+                player.announcer.say(AnnouncementPart::Task, &spoken);
                 request_animation_frame(|| _ = show_open_part());
             }
         };

@@ -9,7 +9,7 @@ use windtunnel_player::{LessonCommand, PlayerCommand};
 use super::CurrentLesson;
 use super::text::go_to_open_part;
 use crate::browser::url_options::{UrlOptions, is_framed};
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::autosave::Autosave;
 use crate::state::catalog::{self, NextPage};
 use crate::state::handle::PlayerHandle;
@@ -181,7 +181,7 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
         Some(Some(next)) => {
             let name = format!("Next: {}", next.label);
             let player = expect_context::<PlayerHandle>();
-            player.announcer.say(Topic::NextLesson, &name);
+            player.announcer.say(AnnouncementPart::NextLesson, &name);
             view! {
                 <a class="btn pri" data-testid="next-lesson" href=next.address>{phrase(name)}</a>
             }

@@ -6,14 +6,14 @@ use windtunnel_player::{LessonCommand, PlayerCommand};
 
 use super::design::design;
 use super::exercise::exercise;
-use super::hint::Hint;
+use super::hint::HintParts;
 use super::inline::{plain, words};
 use super::prose::block;
 use super::speech::{MAX_UNFOLDED_ACTIONS, text_of, verdict_text};
 use crate::actions::command_link::command_words;
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::{phrase, replaced};
@@ -170,7 +170,7 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
         }
         .into_any();
     }
-    let hint = Hint::new(player, hint);
+    let hint = HintParts::new(player, hint);
     // `Some` once the learner's attempt has been played and the task is still open, with the reason if it is
     // known.
     let missed = Memo::new(move |_| {
@@ -181,7 +181,7 @@ fn goal(player: PlayerHandle, goal_view: GoalView) -> AnyView {
         let view = model.lesson.as_ref()?;
         (view.has_tried || view.miss.is_some()).then(|| view.miss.clone())
     });
-    player.announcer.watch(Topic::Task, move || {
+    player.announcer.watch(AnnouncementPart::Task, move || {
         Some(missed.get()?.map_or(NOT_DONE.to_owned(), |miss| text_of(&miss.reason)))
     });
     let is_dead_end = move || missed.get().flatten().is_some_and(|miss| miss.is_dead_end);

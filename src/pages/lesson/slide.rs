@@ -10,7 +10,7 @@ use super::inline::{plain, words};
 use super::prose::block;
 use super::speech::item_text;
 use super::third_party::ThirdPartyNotes;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -50,7 +50,7 @@ pub(in crate::pages) fn PresentationSlide(lesson: CurrentLesson) -> impl IntoVie
         player.model.read().slide.filter(|_| !has_scoreboard)
     });
     let content = Memo::new(move |_| Content::new(&*lesson.get()?, slide.get()?));
-    player.announcer.watch(Topic::Lesson, move || match content.get()? {
+    player.announcer.watch(AnnouncementPart::Lesson, move || match content.get()? {
         Content::Item(item) => Some(item_text(&item)),
         Content::Commands(NextCommands { title, lines }) => {
             Some(format!("{title}\n{}", lines.join("\n")))

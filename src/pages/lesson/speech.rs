@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use windtunnel_lesson::prose::Block;
 use windtunnel_model::lesson::{
-    ActionText, AskView, LessonItem, LessonView, NextStep, Verdict, WordsView,
+    ActionText, AskView, LessonItem, LessonView, NextStep, PredictionVerdict, WordsView,
 };
 
 use super::CurrentLesson;
 use crate::browser::dom::focus_first;
 use crate::browser::focus;
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 
 /// The length of the longest list of actions that is not folded.
@@ -57,8 +57,9 @@ pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
         match before.flatten() {
             _ if player.presenting.get_untracked() => {}
             Some(before) if before.step == shown.step => {
-                let is_new = player.announcer.is_pending(Topic::NewStep);
-                let topic = if is_new { Topic::NewStep } else { Topic::Lesson };
+                let is_new = player.announcer.is_pending(AnnouncementPart::NewStep);
+                let topic =
+                    if is_new { AnnouncementPart::NewStep } else { AnnouncementPart::Lesson };
                 for (n, text) in shown.texts.iter().enumerate() {
                     if before.texts.get(n) != Some(text) {
                         player.announcer.append(topic, text);
@@ -70,8 +71,8 @@ pub(super) fn announce_lesson(player: PlayerHandle, lesson: CurrentLesson) {
                 }
             }
             before => {
-                player.announcer.say(Topic::Lesson, "");
-                player.announcer.say(Topic::NewStep, &shown.texts.join("\n"));
+                player.announcer.say(AnnouncementPart::Lesson, "");
+                player.announcer.say(AnnouncementPart::NewStep, &shown.texts.join("\n"));
                 if before.is_some() {
                     request_animation_frame(focus_new_step);
                 }
@@ -113,7 +114,7 @@ fn question_text(ask: &AskView) -> String {
     if let Some(verdict) = ask.verdict {
         let right = ask.choices.iter().filter(|choice| choice.right == Some(true));
         let answer = lines(right.map(|choice| text_of(&choice.label)));
-        let lead = if verdict == Verdict::Seen { "" } else { "The answer is: " };
+        let lead = if verdict == PredictionVerdict::Seen { "" } else { "The answer is: " };
         return format!("{} {lead}{answer}", verdict_text(verdict));
     }
     let choices = ask.choices.iter().zip(1..);
@@ -121,11 +122,11 @@ fn question_text(ask: &AskView) -> String {
     format!("Question: {}\n{}", text_of(&ask.question), lines(choices))
 }
 
-pub(super) const fn verdict_text(verdict: Verdict) -> &'static str {
+pub(super) const fn verdict_text(verdict: PredictionVerdict) -> &'static str {
     match verdict {
-        Verdict::Right => "That's right.",
-        Verdict::Wrong => "Not quite.",
-        Verdict::Seen => "Here is the answer.",
+        PredictionVerdict::Right => "That's right.",
+        PredictionVerdict::Wrong => "Not quite.",
+        PredictionVerdict::Seen => "Here is the answer.",
     }
 }
 

@@ -2,7 +2,7 @@
 
 use leptos::html::Textarea;
 use leptos::prelude::*;
-use windtunnel_lesson::third_party::{Finding, Severity, Verdict};
+use windtunnel_lesson::third_party::{Finding, ReviewVerdict, Severity};
 use windtunnel_player::lesson_editor;
 
 use super::drafts::DraftStore;
@@ -17,12 +17,12 @@ use crate::widgets::translation::{phrase, replaced};
 pub(super) fn Editor(
     store: DraftStore,
     field: NodeRef<Textarea>,
-    verdict: RwSignal<Option<Verdict>>,
+    verdict: RwSignal<Option<ReviewVerdict>>,
 ) -> impl IntoView {
     let lines = move || {
         let verdict = verdict.read();
         let error_lines: Vec<u32> =
-            verdict.iter().flat_map(Verdict::errors).map(|error| error.line).collect();
+            verdict.iter().flat_map(ReviewVerdict::errors).map(|error| error.line).collect();
         let line = |(text, number): (&str, u32)| {
             view! { <div class:wrong=error_lines.contains(&number)>{text.to_owned()}</div> }
         };
@@ -51,7 +51,7 @@ pub(super) fn Editor(
 #[component]
 pub(super) fn Findings(
     field: NodeRef<Textarea>,
-    verdict: RwSignal<Option<Verdict>>,
+    verdict: RwSignal<Option<ReviewVerdict>>,
     reviewer: Reviewer,
 ) -> impl IntoView {
     let summary = move || match verdict.read().as_ref() {

@@ -2,7 +2,7 @@
 
 use leptos::html::custom;
 use leptos::prelude::*;
-use windtunnel_player::lesson_editor::guide::{self, Node};
+use windtunnel_player::lesson_editor::guide::{self, GuideNode};
 
 use crate::widgets::translation::replaced;
 
@@ -28,13 +28,13 @@ pub(super) fn Guide(is_figure: Memo<bool>, is_playground: Memo<bool>) -> impl In
     .into_any()
 }
 
-fn draw(nodes: Vec<Node>) -> Vec<AnyView> {
+fn draw(nodes: Vec<GuideNode>) -> Vec<AnyView> {
     let draw_node = |node| match node {
-        Node::Element(name, children) => {
+        GuideNode::Element(name, children) => {
             let translate = (name == "code" || name == "pre").then_some("no");
             custom(name).attr("translate", translate).child(draw(children)).into_any()
         }
-        Node::Text(text) => text.into_any(),
+        GuideNode::Text(text) => text.into_any(),
     };
     nodes.into_iter().map(draw_node).collect()
 }

@@ -16,7 +16,7 @@ use leptos::html::Textarea;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::{Audience, Verdict};
+use windtunnel_lesson::third_party::{Audience, ReviewVerdict};
 use windtunnel_player::embed::USUAL_FIGURE_HEIGHT;
 use windtunnel_player::lesson_editor;
 
@@ -52,7 +52,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     let field = NodeRef::<Textarea>::new();
     let reviewer = Reviewer::default();
     // None before the first review, and if the last one was stopped.
-    let verdict = RwSignal::new(None::<Verdict>);
+    let verdict = RwSignal::new(None::<ReviewVerdict>);
     let playable = RwSignal::new(None::<Playable>);
     let check = move |text: String| {
         spawn_local(async move {

@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::Verdict;
-use windtunnel_player::embed::{Embed, Subject};
-use windtunnel_player::{LessonStart, Source, figure_image, lesson_editor};
+use windtunnel_lesson::third_party::ReviewVerdict;
+use windtunnel_player::embed::{Embed, EmbedContent};
+use windtunnel_player::{LessonStart, SessionSource, figure_image, lesson_editor};
 use windtunnel_scorm::SITE_FOLDER;
 use windtunnel_shapes::svg::ColorScheme;
 
@@ -38,7 +38,7 @@ pub(super) struct PageOptions {
 #[component]
 pub(super) fn OwnPage(
     store: DraftStore,
-    verdict: RwSignal<Option<Verdict>>,
+    verdict: RwSignal<Option<ReviewVerdict>>,
     options: PageOptions,
     /// The height that the preview of a figure has asked for.
     figure_height: RwSignal<u32>,
@@ -64,7 +64,7 @@ pub(super) fn OwnPage(
             is_figure: is_figure.get(),
             image_stem: has_images().then(|| stem.get()),
             starts_by_itself: is_figure.get() && !has_images() && has_traffic(),
-            ..Embed::from_markdown(Subject::third_party(&text), &text)
+            ..Embed::from_markdown(EmbedContent::third_party(&text), &text)
         };
         let site = if has_own_copy() { SITE_FOLDER.to_owned() } else { site_url() };
         embed.element(&site, figure_height.get())
@@ -109,7 +109,7 @@ fn download_button(name: Signal<String>, save: impl Fn() + 'static) -> AnyView {
 
 /// The buttons that save the images of a figure. Browsers let one press save only one file.
 #[component]
-fn Images(stem: Memo<String>, verdict: RwSignal<Option<Verdict>>) -> impl IntoView {
+fn Images(stem: Memo<String>, verdict: RwSignal<Option<ReviewVerdict>>) -> impl IntoView {
     let error = RwSignal::new(String::new());
     let button = move |scheme: ColorScheme| {
         let name = Signal::derive(move || figure_image::file_name(&stem.read(), scheme));
@@ -135,10 +135,10 @@ fn Images(stem: Memo<String>, verdict: RwSignal<Option<Verdict>>) -> impl IntoVi
 }
 
 /// Returns the first moment of a figure as an SVG file. Fails with a sentence that says why.
-async fn draw_image(verdict: Option<Verdict>, scheme: ColorScheme) -> Result<String, String> {
+async fn draw_image(verdict: Option<ReviewVerdict>, scheme: ColorScheme) -> Result<String, String> {
     let lesson = verdict.ok_or("The draft has not been checked yet.")?.lesson?;
     let css = style_sheet().await?;
-    let opened = Opener::default().open(Source::Lesson(lesson, LessonStart::Step(0))).await;
+    let opened = Opener::default().open(SessionSource::Lesson(lesson, LessonStart::Step(0))).await;
     let mut opened = opened.map_err(|why| format!("The figure cannot be opened: {why}."))?;
     Ok(figure_image::draw(&mut opened.player, &css, scheme))
 }

@@ -1,7 +1,7 @@
 //! The ways to publish a lesson: in the author's own page, as a link, as a presentation, or as a package.
 
 use leptos::prelude::*;
-use windtunnel_lesson::third_party::{Verdict, link};
+use windtunnel_lesson::third_party::{ReviewVerdict, link};
 use windtunnel_lesson::{page, playground};
 
 use super::drafts::DraftStore;
@@ -14,7 +14,7 @@ use crate::widgets::copy_field::CopyField;
 #[component]
 pub(super) fn Publish(
     store: DraftStore,
-    verdict: RwSignal<Option<Verdict>>,
+    verdict: RwSignal<Option<ReviewVerdict>>,
     options: PageOptions,
     /// The height that the preview of a figure has asked for.
     figure_height: RwSignal<u32>,
@@ -23,7 +23,8 @@ pub(super) fn Publish(
     let is_playground = Memo::new(move |_| playground::is_playground(&text.read()));
     let address =
         move |options: &str| format!("{}{options}{}", site_url(), link::encode(&text.read(), 0));
-    let has_no_errors = move || verdict.read().iter().flat_map(Verdict::errors).next().is_none();
+    let has_no_errors =
+        move || verdict.read().iter().flat_map(ReviewVerdict::errors).next().is_none();
     view! {
         <p class="lesson-errors" hidden=has_no_errors>"Your draft has errors. Correct them before you publish it."</p>
         <OwnPage store verdict options figure_height/>

@@ -8,7 +8,7 @@ use leptos::task::spawn_local;
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
 use windtunnel_lesson::check::CheckedLine;
-use windtunnel_lesson::third_party::Verdict;
+use windtunnel_lesson::third_party::ReviewVerdict;
 use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design_check, what_if_check};
 use windtunnel_player::lesson_editor::has_design_task;
 
@@ -17,7 +17,7 @@ use crate::widgets::translation::{phrase, replaced};
 
 /// The button that checks the tests and what-ifs of a lesson, with the progress and the results.
 #[component]
-pub(super) fn TestCheck(verdict: RwSignal<Option<Verdict>>) -> impl IntoView {
+pub(super) fn TestCheck(verdict: RwSignal<Option<ReviewVerdict>>) -> impl IntoView {
     let lesson = Memo::new(move |_| {
         let lesson = verdict.read().as_ref()?.lesson.clone().ok()?;
         (has_design_task(&lesson) || !lesson.what_ifs.is_empty()).then_some(lesson)
@@ -39,7 +39,7 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
         percent.set(Some(0));
         outcomes.set(Vec::new());
         let run = runs.get_value();
-        let progress = Rc::new(design_check::Progress::default());
+        let progress = Rc::new(design_check::CheckProgress::default());
         let mut job = check_job(Arc::clone(&lesson), Rc::clone(&progress));
         spawn_local(async move {
             while runs.try_get_value() == Some(run) {
@@ -73,7 +73,10 @@ fn check_view(lesson: Arc<Lesson>) -> impl IntoView {
 
 /// Returns the work of playing a lesson that has passed its review, and of checking its tests and
 /// what-ifs.
-fn check_job(lesson: Arc<Lesson>, progress: Rc<design_check::Progress>) -> Job<Vec<CheckedLine>> {
+fn check_job(
+    lesson: Arc<Lesson>,
+    progress: Rc<design_check::CheckProgress>,
+) -> Job<Vec<CheckedLine>> {
     let meter = Meter::default();
     meter.set_clock(|| now_ms() as u64);
     Job::new(meter, async move |meter| {

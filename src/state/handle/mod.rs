@@ -22,7 +22,7 @@ use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_query::Entity;
 
-use super::announcer::{Announcer, Topic};
+use super::announcer::{AnnouncementPart, Announcer};
 use super::opener::Opener;
 use crate::browser::url_options::{UrlOptions, is_framed, was_presenting};
 use workers::Workers;
@@ -179,7 +179,7 @@ impl PlayerHandle {
     /// Dispatches a command to the player.
     pub(crate) fn dispatch(self, command: PlayerCommand) {
         if let Some(text) = self.model.with_untracked(|model| confirmation(&command, model)) {
-            self.announcer.say(Topic::Playback, text);
+            self.announcer.say(AnnouncementPart::Playback, text);
         }
         self.state.update_value(|state| state.player.dispatch(command));
         self.refresh();

@@ -21,7 +21,7 @@ use windtunnel_player::{Opened, PlayerCommand};
 
 use super::autosave::{Autosave, Session};
 use super::catalog;
-use super::content::{Start, Supplier, Target, ThirdParty};
+use super::content::{OpenTarget, Start, Supplier, ThirdParty};
 use super::drafts::Drafts;
 use super::handle::PlayerHandle;
 use super::panels::Panels;
@@ -103,12 +103,12 @@ impl Loader {
             progress: expect_context(),
             autosave: expect_context(),
         };
-        this.show(Target::from_address(options));
+        this.show(OpenTarget::from_address(options));
         // The author's preview changes only the fragment. Outside an embed, `boot.js` reloads for that.
         let _ = use_event_listener(window(), ev::hashchange, move |_| {
             let options = UrlOptions::read();
             if options.embed && options.markdown.is_some() {
-                this.show(Target::from_address(&options));
+                this.show(OpenTarget::from_address(&options));
             }
         });
         this
@@ -153,9 +153,9 @@ impl Loader {
         let shown = self.autosave.session().filter(|it| it.label.key == work.label.key);
         self.show(match shown.and_then(|session| session.label.markdown) {
             Some(text) => {
-                Ok(Target::new(PreparedContent::Markdown(text, 0), Start::Work(Box::new(work))))
+                Ok(OpenTarget::new(PreparedContent::Markdown(text, 0), Start::Work(Box::new(work))))
             }
-            None => Target::from_work(work),
+            None => OpenTarget::from_work(work),
         });
     }
 
@@ -187,11 +187,14 @@ impl Loader {
 
     fn show_file(self, file: String, start: Start) {
         let address = Some(catalog::address(&file));
-        self.show(Ok(Target { address, ..Target::new(PreparedContent::File(file), start) }));
+        self.show(Ok(OpenTarget {
+            address,
+            ..OpenTarget::new(PreparedContent::File(file), start)
+        }));
     }
 
     /// Opens a target, or shows why that is not possible.
-    fn show(self, target: Result<Target, String>) {
+    fn show(self, target: Result<OpenTarget, String>) {
         self.error.set(None);
         spawn_local(async move {
             let Err(why) = async { self.open(target?).await }.await else { return };

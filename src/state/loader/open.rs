@@ -8,15 +8,15 @@ use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::host::PreparedContent;
-use windtunnel_player::saved::{Label, LessonProgress, SavedWork};
+use windtunnel_player::saved::{LessonProgress, SavedWork, WorkLabel};
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{OpenError, Opened, PlayerCommand, Source};
+use windtunnel_player::{OpenError, Opened, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 
 use super::{Loader, OtherTab};
 use crate::browser::url_options::{is_framed, is_revisit, replace_address};
 use crate::state::autosave::{Session, is_kept_by_host};
-use crate::state::content::{Fetched, Start, Target, ThirdParty, not_restored};
+use crate::state::content::{Fetched, OpenTarget, Start, ThirdParty, not_restored};
 use crate::state::work_store::Slot;
 
 /// Content that is ready for the stage.
@@ -24,14 +24,14 @@ struct Loaded {
     opened: Opened,
     third_party: Option<ThirdParty>,
     slot: Slot,
-    label: Label,
+    label: WorkLabel,
     /// The work that it continues.
     work: Option<SavedWork>,
 }
 
 impl Loader {
     /// Opens a target. If that fails, the page stays as it is, and the error is a sentence.
-    pub(in crate::state) async fn open(self, target: Target) -> Result<(), String> {
+    pub(in crate::state) async fn open(self, target: OpenTarget) -> Result<(), String> {
         let number = self.openings.get_value() + 1;
         self.openings.set_value(number);
         let file_before = self.file.get_value();
@@ -52,9 +52,9 @@ impl Loader {
         Ok(())
     }
 
-    async fn load(self, target: &Target) -> Result<Loaded, String> {
+    async fn load(self, target: &OpenTarget) -> Result<Loaded, String> {
         let Fetched { lesson, third_party } = target.fetch(self.reviewer).await?;
-        let label = Label::new(&target.content, lesson.as_deref());
+        let label = WorkLabel::new(&target.content, lesson.as_deref());
         let slot = Slot::new(target.address.as_deref(), &target.content, &label);
         let in_slot = || if is_kept_by_host() { None } else { slot.read() };
         let mut step = 0;
@@ -85,7 +85,9 @@ impl Loader {
                 Some(opened) => Ok(opened),
                 None => {
                     async {
-                        opener.open(Source::from_saved(work.decode_run()?, lesson.clone())).await
+                        opener
+                            .open(SessionSource::from_saved(work.decode_run()?, lesson.clone()))
+                            .await
                     }
                     .await
                 }
@@ -150,7 +152,7 @@ impl Loader {
         self.player.presenting.get_untracked() && !is_revisit()
     }
 
-    fn put_on_stage(self, target: &Target, loaded: Loaded) {
+    fn put_on_stage(self, target: &OpenTarget, loaded: Loaded) {
         let Loaded { opened, third_party, slot, label, work } = loaded;
         let player = self.player;
         let is_free_play = opened.player.playback().playthrough().is_none();

@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_model::ViewModel;
-use windtunnel_player::{Opened, Opening, Player, PlayerCommand, Source};
+use windtunnel_player::{Opened, Opening, Player, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 use windtunnel_shapes::{self as shapes, Shape};
 
@@ -45,7 +45,7 @@ pub(super) fn open(link: SavedRun) -> Option<World> {
 
 /// Opens a link slice by slice, unless it is refused.
 pub(super) fn open_in_slices(link: SavedRun) -> Option<Opened> {
-    let mut opening = Opening::new(Source::Link(link)).with_clock(slow_device_ms);
+    let mut opening = Opening::new(SessionSource::Link(link)).with_clock(slow_device_ms);
     loop {
         if let Some(opened) = bounded("a slice of the opening", || opening.run_slice()) {
             return opened.ok();

@@ -21,7 +21,7 @@ use windtunnel_engine::world::{Topology, World};
 use windtunnel_lesson::saved_run::{SavedRun, VERSION};
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
 use windtunnel_samples::Language;
-use windtunnel_testing::fuzzer::Target;
+use windtunnel_testing::fuzzer::FuzzTarget;
 use windtunnel_testing::worlds;
 
 use client::{RawClient, run_for};
@@ -56,7 +56,8 @@ fn codec() {
         // The first two operations are those of `HELLO`.
         understood > 2
     };
-    Target { name: "codec", samples: samples::client_operations(), cases: 1_500, run: &run }.fuzz();
+    FuzzTarget { name: "codec", samples: samples::client_operations(), cases: 1_500, run: &run }
+        .fuzz();
 }
 
 #[test]
@@ -73,7 +74,7 @@ fn api() {
         }
         client.finish()
     };
-    Target { name: "api", samples: samples::requests(), cases: 200, run: &run }.fuzz();
+    FuzzTarget { name: "api", samples: samples::requests(), cases: 200, run: &run }.fuzz();
 }
 
 #[test]
@@ -87,7 +88,8 @@ fn wire() {
         }
         client.finish()
     };
-    Target { name: "wire", samples: samples::client_operations(), cases: 100, run: &run }.fuzz();
+    FuzzTarget { name: "wire", samples: samples::client_operations(), cases: 100, run: &run }
+        .fuzz();
 }
 
 #[test]
@@ -116,7 +118,7 @@ fn console() {
         run_for(&mut world, Span::secs(5));
         understood
     };
-    Target { name: "console", samples: samples::lines(), cases: 100, run: &run }.fuzz();
+    FuzzTarget { name: "console", samples: samples::lines(), cases: 100, run: &run }.fuzz();
 }
 
 #[test]
@@ -146,7 +148,7 @@ fn lesson() {
         }
         world.position() > initial.position()
     };
-    Target { name: "lesson", samples: samples::lessons(), cases: 100, run: &run }.fuzz();
+    FuzzTarget { name: "lesson", samples: samples::lessons(), cases: 100, run: &run }.fuzz();
 }
 
 /// Returns the link with this JSON, unless it is refused.
@@ -171,7 +173,7 @@ fn link() {
         assert!(SavedRun::decode(&link.encode()).is_ok());
         true
     };
-    Target { name: "link", samples: samples::links(), cases: 120, run: &run }.fuzz();
+    FuzzTarget { name: "link", samples: samples::links(), cases: 120, run: &run }.fuzz();
 }
 
 #[test]
@@ -196,7 +198,7 @@ fn what_if() {
         }
         true
     };
-    Target { name: "what_if", samples: samples::what_ifs(), cases: 60, run: &run }.fuzz();
+    FuzzTarget { name: "what_if", samples: samples::what_ifs(), cases: 60, run: &run }.fuzz();
 }
 
 #[test]
@@ -224,7 +226,7 @@ fn snapshot() {
         client.publish("$JS.API.STREAM.INFO.R", b"");
         client.finish()
     };
-    Target { name: "snapshot", samples: samples::backups(), cases: 250, run: &run }.fuzz();
+    FuzzTarget { name: "snapshot", samples: samples::backups(), cases: 250, run: &run }.fuzz();
 }
 
 /// Tests the fuzzing itself with a target that fails for a single input.
@@ -236,6 +238,6 @@ fn an_input_that_fails_is_found_and_shortened() {
         true
     };
     let samples = ["take 5 of these and 7 of those", "nothing here"].map(|text| text.into());
-    let target = Target { name: "itself", samples: samples.into(), cases: 5_000, run: &run };
+    let target = FuzzTarget { name: "itself", samples: samples.into(), cases: 5_000, run: &run };
     assert_eq!(target.tries(0), Err(b"-9223372036854775808".to_vec()));
 }

@@ -10,7 +10,7 @@ use windtunnel_lesson::course;
 use windtunnel_lesson::design::Design;
 use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
 use windtunnel_model::lesson::{DesignView, NextStep, TestState};
-use windtunnel_player::host::{Report, Reporter, Solved};
+use windtunnel_player::host::{HostReport, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand, pacing};
 use windtunnel_testing::read_text;
 
@@ -49,7 +49,7 @@ pub(super) fn run_tests(learner: &mut Learner) -> Vec<bool> {
 /// Asserts that a lesson passes its checks, and returns what the check of its designs says.
 pub(super) fn check_designs(lesson: &Arc<Lesson>, combinations: usize) -> Vec<String> {
     let played = play(lesson);
-    let progress = design_check::Progress::default();
+    let progress = design_check::CheckProgress::default();
     let outcomes = block_on(async |meter| {
         design_check::check(&played.play, combinations, &progress, meter).await
     });
@@ -232,7 +232,7 @@ fn the_host_learns_whether_the_learner_has_looked_at_the_solution() {
         while learner.go_on() {
             reports.extend(reporter.poll(&learner.player));
         }
-        let Some(Report::Completed { tasks, tested, .. }) = reports.pop() else {
+        let Some(HostReport::Completed { tasks, tested, .. }) = reports.pop() else {
             panic!("{reports:?}")
         };
         assert_eq!([tasks, tested], [Solved { solved, of: 1 }; 2]);

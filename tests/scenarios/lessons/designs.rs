@@ -4,7 +4,7 @@ use windtunnel_engine::kernel::{Rng, block_on};
 use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::design::Design;
 use windtunnel_lesson::design_check;
-use windtunnel_player::host::{Report, Reporter, Solved};
+use windtunnel_player::host::{HostReport, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_testing::seeds;
 
@@ -105,7 +105,7 @@ fn the_check_says_why_a_solution_that_publishes_fails() {
         do: fault stop {which server east/* state == up}\ndo: fault restart n1\nfor: 5s\n\
         when: key config a exists\nwhen: event started\n```\n";
     let author = super::play(&read("a.md", text)).play;
-    let progress = design_check::Progress::default();
+    let progress = design_check::CheckProgress::default();
     let lines = block_on(async |meter| design_check::check(&author, 0, &progress, meter).await);
     let last = lines.last().unwrap();
     assert!(!last.is_ok && last.what.contains("Remove the rest from the solution"), "{lines:#?}");
@@ -127,7 +127,9 @@ fn skipping_a_task_prints_no_solution_and_stays_help_after_a_reload_and_a_restar
         while learner.go_on() {
             reports.extend(reporter.poll(&learner.player));
         }
-        let Some(Report::Completed { tested, .. }) = reports.pop() else { panic!("{reports:?}") };
+        let Some(HostReport::Completed { tested, .. }) = reports.pop() else {
+            panic!("{reports:?}")
+        };
         assert_eq!(tested, Solved { solved: 0, of: 1 });
         assert_eq!(
             learner.player.playback().console_output().len(),

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, Part};
-use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, Verdict};
+use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, PredictionVerdict};
 use windtunnel_player::{
-    LessonCommand, LessonStart, MAX_READER_WAIT_MS, Player, PlayerCommand, Source,
+    LessonCommand, LessonStart, MAX_READER_WAIT_MS, Player, PlayerCommand, SessionSource,
 };
 
 /// The time between two pictures, in milliseconds.
@@ -44,7 +44,10 @@ impl Learner {
         let text = self.player.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
         let start = LessonStart::Saved(SavedRun::decode_within(&text, Limits::SAVED).unwrap());
         let lesson = Arc::clone(self.player.playback().playthrough().unwrap().lesson());
-        Self { player: Player::open(Source::Lesson(lesson, start)).unwrap(), did: Vec::new() }
+        Self {
+            player: Player::open(SessionSource::Lesson(lesson, start)).unwrap(),
+            did: Vec::new(),
+        }
     }
 
     /// Types a line at the console.
@@ -122,7 +125,7 @@ impl Learner {
         });
         assert_ne!(
             verdict,
-            Some(Verdict::Wrong),
+            Some(PredictionVerdict::Wrong),
             "{}, {:?}: the right answer is marked wrong after {:#?}",
             lesson.file,
             after.steps[after.step].title,

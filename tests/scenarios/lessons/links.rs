@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_player::{LessonStart, Player, Source};
+use windtunnel_player::{LessonStart, Player, SessionSource};
 
 use super::{Learner, named, published};
 
@@ -14,7 +14,7 @@ pub(super) fn share(learner: &Learner) -> SavedRun {
 }
 
 pub(super) fn open_link(lesson: &Arc<Lesson>, link: SavedRun) -> Player {
-    Player::open(Source::Lesson(Arc::clone(lesson), LessonStart::Link(link))).unwrap()
+    Player::open(SessionSource::Lesson(Arc::clone(lesson), LessonStart::Link(link))).unwrap()
 }
 
 /// Checks that a player shows the learner's step and world.

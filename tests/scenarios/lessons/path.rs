@@ -1,6 +1,6 @@
 //! The links between the parts of the course.
 
-use windtunnel_lesson::course::{self, Topic};
+use windtunnel_lesson::course::{self, CourseTopic};
 use windtunnel_lesson::prose::Block;
 use windtunnel_lesson::{page, playground};
 
@@ -22,7 +22,7 @@ fn the_playground_of_each_topic_suggests_three_things() {
 #[test]
 fn each_talk_belongs_to_one_topic() {
     let mut named: Vec<String> =
-        course::topics().flat_map(Topic::talks).map(|name| format!("{name}.md")).collect();
+        course::topics().flat_map(CourseTopic::talks).map(|name| format!("{name}.md")).collect();
     named.sort();
     let files: Vec<String> = files_in("talks").into_iter().map(|(file, _)| file).collect();
     assert_eq!(named, files);

@@ -8,9 +8,9 @@ use windtunnel_lesson::Lesson;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_model::lesson::{LessonItem, NextStep};
-use windtunnel_player::host::{Report, Reporter};
+use windtunnel_player::host::{HostReport, Reporter};
 use windtunnel_player::saved::SavedWork;
-use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
+use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, SessionSource};
 use windtunnel_testing::{seeds, sweep_size};
 
 use super::{Learner, open};
@@ -46,11 +46,11 @@ struct User {
     lesson: Arc<Lesson>,
     learner: Learner,
     reporter: Reporter,
-    reports: Vec<Report>,
+    reports: Vec<HostReport>,
 }
 
 impl User {
-    fn new(lesson: &Arc<Lesson>, source: Source, reporter: Reporter) -> Self {
+    fn new(lesson: &Arc<Lesson>, source: SessionSource, reporter: Reporter) -> Self {
         let learner = Learner { player: Player::open(source).unwrap(), did: Vec::new() };
         let mut user = Self { lesson: Arc::clone(lesson), learner, reporter, reports: Vec::new() };
         user.rest();
@@ -60,7 +60,7 @@ impl User {
     /// Returns a user who has done some random things.
     fn with_seed(file: &str, seed: u64) -> Self {
         let lesson = open(file);
-        let source = Source::Lesson(Arc::clone(&lesson), LessonStart::Step(0));
+        let source = SessionSource::Lesson(Arc::clone(&lesson), LessonStart::Step(0));
         let mut user = Self::new(&lesson, source, Reporter::default());
         user.learner.did.push(format!("{file} with seed {seed}"));
         let mut rng = Rng::new(seed).fork(file);
@@ -102,9 +102,9 @@ impl User {
     }
 
     /// Finishes the lesson, and returns the score that the host hears.
-    fn finish(mut self) -> Report {
+    fn finish(mut self) -> HostReport {
         while self.go_on(0) {}
-        self.reports.into_iter().rfind(|it| matches!(it, Report::Completed { .. })).unwrap()
+        self.reports.into_iter().rfind(|it| matches!(it, HostReport::Completed { .. })).unwrap()
     }
 
     /// Returns the user after a trip through text.
@@ -118,11 +118,11 @@ impl User {
         let work: SavedWork = match trip {
             Trip::Link => {
                 let run = SavedRun::decode(&player.playback().link().shareable().unwrap()).unwrap();
-                let source = Source::Lesson(lesson, LessonStart::Link(run));
+                let source = SessionSource::Lesson(lesson, LessonStart::Link(run));
                 return Self::new(&self.lesson, source, Reporter::default());
             }
             Trip::HostState => {
-                let Report::State { state } = self.reporter.state(player) else {
+                let HostReport::State { state } = self.reporter.state(player) else {
                     panic!("no state")
                 };
                 assert!(state.len() <= Limits::HOST_STATE.chars);
@@ -133,7 +133,7 @@ impl User {
             Trip::Reload => serde_json::from_str(&work_as_json(Limits::SAVED)).unwrap(),
             Trip::Download => SavedWork::from_file(&work_as_json(Limits::FILE)).unwrap(),
         };
-        let source = Source::from_saved(work.decode_run().unwrap(), Some(lesson));
+        let source = SessionSource::from_saved(work.decode_run().unwrap(), Some(lesson));
         Self::new(&self.lesson, source, Reporter::default())
     }
 

@@ -12,7 +12,7 @@ use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_model::LayoutHints;
-use windtunnel_player::{Player, PlayerCommand, Source};
+use windtunnel_player::{Player, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 use windtunnel_testing::{read_content, worlds};
 
@@ -111,7 +111,8 @@ fn split_seconds(line: &str) -> (&str, u32) {
 /// Opens a playground, a talk or a lesson by its file, or a test world by its name.
 fn open(name: &str) -> Player {
     if !name.ends_with(".md") {
-        return Player::open(Source::World(Box::new(worlds::named(name).expect(name)))).unwrap();
+        return Player::open(SessionSource::World(Box::new(worlds::named(name).expect(name))))
+            .unwrap();
     }
     Player::for_lesson(Arc::new(Lesson::parse(name, &read_content(name)).unwrap())).unwrap()
 }

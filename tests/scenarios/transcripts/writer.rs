@@ -7,7 +7,7 @@ use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::world::results::Count;
 use windtunnel_model::{Caption, LayoutHints, Motion, Section, Stage, ViewModel};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_query::apps::last_call::Answer;
+use windtunnel_query::apps::last_call::CallAnswer;
 use windtunnel_query::outages::availability::StatusTableView;
 use windtunnel_shapes::{self as shapes, Shape};
 
@@ -233,9 +233,9 @@ impl Writer {
             return self.write("refusal", &refusal.why);
         }
         match controls.last_call.as_ref().map(|call| &call.answer) {
-            Some(Answer::Value(value)) => self.write("answer", value),
-            Some(Answer::Error(error)) => self.write("answer!", error),
-            Some(Answer::Waiting) => self.write("answer", "(none yet)"),
+            Some(CallAnswer::Value(value)) => self.write("answer", value),
+            Some(CallAnswer::Error(error)) => self.write("answer!", error),
+            Some(CallAnswer::Waiting) => self.write("answer", "(none yet)"),
             None => {}
         }
     }

@@ -22,7 +22,7 @@ use work::Work;
 
 /// Whether the streams of a world may have lost what they once stored.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Loss {
+pub(crate) enum PossibleLoss {
     /// No fault can have destroyed promised data.
     Forbidden,
     /// The faults were unrestrained.
@@ -168,8 +168,8 @@ fn listens(config: &StreamConfig, subject: &str) -> bool {
 
 impl Recount {
     /// Counts a world that has recovered.
-    pub(crate) fn new(world: &World, loss: Loss) -> Self {
-        let may_have_lost = loss == Loss::Allowed;
+    pub(crate) fn new(world: &World, loss: PossibleLoss) -> Self {
+        let may_have_lost = loss == PossibleLoss::Allowed;
         let reports = reports(world);
         let Stored { repeated, has_original } = stored(world);
         let initial_world = World::new(world.topology().clone()).unwrap();
@@ -290,7 +290,7 @@ impl Recount {
 }
 
 /// Checks that the results of a world agree with a recount, and returns the recount.
-pub(crate) fn check(world: &World, loss: Loss) -> Recount {
+pub(crate) fn check(world: &World, loss: PossibleLoss) -> Recount {
     let recount = Recount::new(world, loss);
     let differences = recount.differences(&world.results());
     assert!(differences.is_empty(), "the results are wrong: {differences:?}");

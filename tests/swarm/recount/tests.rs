@@ -34,7 +34,7 @@ fn work_counts_although_its_ack_is_written_to_a_closed_connection() {
         )
     });
     assert_eq!(finished, 2);
-    let recount = super::check(&cluster.world, super::Loss::Forbidden);
+    let recount = super::check(&cluster.world, super::PossibleLoss::Forbidden);
     assert_eq!(recount.count(Count::DeliveredAgain), 1);
     assert_eq!(recount.count(Count::DoneTwice), 1);
 }

@@ -4,7 +4,7 @@
 use anyhow::{Error, Result};
 use windtunnel_engine::kernel::Span;
 
-use super::{ConfEntry, Value, parse_size};
+use super::{ConfEntry, ConfValue, parse_size};
 
 impl ConfEntry {
     /// Returns the error for an unknown key.
@@ -22,15 +22,15 @@ impl ConfEntry {
 
     pub(crate) fn text(&self) -> Result<String> {
         match &self.value {
-            Value::Text(text) => Ok(text.clone()),
-            Value::Int(number) => Ok(number.to_string()),
+            ConfValue::Text(text) => Ok(text.clone()),
+            ConfValue::Int(number) => Ok(number.to_string()),
             _ => Err(self.expected("a text")),
         }
     }
 
     pub(crate) fn boolean(&self) -> Result<bool> {
         match self.value {
-            Value::Bool(on) => Ok(on),
+            ConfValue::Bool(on) => Ok(on),
             _ => Err(self.expected("true or false")),
         }
     }
@@ -38,7 +38,7 @@ impl ConfEntry {
     /// Returns the value as a number from 0 to `max`.
     pub(crate) fn number(&self, max: i64) -> Result<i64> {
         match self.value {
-            Value::Int(number) if (0..=max).contains(&number) => Ok(number),
+            ConfValue::Int(number) if (0..=max).contains(&number) => Ok(number),
             _ => Err(self.expected(&format!("a number from 0 to {max}"))),
         }
     }
@@ -46,8 +46,8 @@ impl ConfEntry {
     /// Returns the value as a number of bytes. Also accepts a text such as "128KB".
     pub(crate) fn size(&self) -> Result<u64> {
         let number = match &self.value {
-            Value::Int(number) => Some(*number),
-            Value::Text(text) => parse_size(text),
+            ConfValue::Int(number) => Some(*number),
+            ConfValue::Text(text) => parse_size(text),
             _ => None,
         };
         let number = number.and_then(|number| u64::try_from(number).ok());
@@ -56,13 +56,13 @@ impl ConfEntry {
 
     /// Returns the value as a limit in bytes, or `None` for -1, which keeps the default.
     pub(crate) fn size_limit(&self) -> Result<Option<u64>> {
-        if matches!(self.value, Value::Int(-1)) { Ok(None) } else { self.size().map(Some) }
+        if matches!(self.value, ConfValue::Int(-1)) { Ok(None) } else { self.size().map(Some) }
     }
 
     /// Returns the value as a port; -1 means any free port.
     pub(crate) fn port(&self) -> Result<i32> {
         match self.value {
-            Value::Int(port @ -1..=65_535) => Ok(port as i32),
+            ConfValue::Int(port @ -1..=65_535) => Ok(port as i32),
             _ => Err(self.expected("a port from 0 to 65535, or -1 for any that is free")),
         }
     }
@@ -70,10 +70,10 @@ impl ConfEntry {
     /// Returns the value as a duration, given as a text such as "2m30s" or a number of seconds.
     pub(crate) fn span(&self) -> Result<Span> {
         let nanos = match &self.value {
-            Value::Int(seconds) => {
+            ConfValue::Int(seconds) => {
                 u64::try_from(*seconds).ok().map(|n| n.saturating_mul(1_000_000_000))
             }
-            Value::Text(text) => windtunnel_engine::nats::time::parse_go_duration(text)
+            ConfValue::Text(text) => windtunnel_engine::nats::time::parse_go_duration(text)
                 .ok()
                 .and_then(|nanos| u64::try_from(nanos).ok()),
             _ => None,
@@ -83,19 +83,19 @@ impl ConfEntry {
 
     /// Returns the value as a list of texts. A single text counts as a list of one.
     pub(crate) fn texts(&self) -> Result<Vec<String>> {
-        let text = |value: &Value| match value {
-            Value::Text(text) => Ok(text.clone()),
+        let text = |value: &ConfValue| match value {
+            ConfValue::Text(text) => Ok(text.clone()),
             _ => Err(self.expected("texts")),
         };
         match &self.value {
-            Value::List(items) => items.iter().map(text).collect(),
+            ConfValue::List(items) => items.iter().map(text).collect(),
             one => Ok(vec![text(one)?]),
         }
     }
 
     /// Returns the value as host and port, given as `host:port` or as a port alone.
     pub(crate) fn address(&self) -> Result<(Option<String>, i32)> {
-        if let Value::Text(text) = &self.value {
+        if let ConfValue::Text(text) = &self.value {
             let parts = text.rsplit_once(':').and_then(|(host, port)| {
                 let port = port.parse().ok().filter(|port| (-1..=65_535).contains(port))?;
                 Some((host.trim_start_matches('[').trim_end_matches(']').to_owned(), port))

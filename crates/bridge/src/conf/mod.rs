@@ -10,7 +10,7 @@ use anyhow::{Error, Result, anyhow};
 
 /// A value of a configuration file.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Value {
+pub(crate) enum ConfValue {
     Text(String),
     Int(i64),
     Float(f64),
@@ -23,7 +23,7 @@ pub(crate) enum Value {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct ConfEntry {
     pub(crate) key: String,
-    pub(crate) value: Value,
+    pub(crate) value: ConfValue,
     /// True if a `$key` refers to it. Then nats-server accepts it under any key.
     pub(crate) is_variable: bool,
     location: Location,

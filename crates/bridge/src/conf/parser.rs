@@ -6,7 +6,7 @@ use std::path::Path;
 
 use anyhow::{Context, Error, Result};
 
-use super::{ConfEntry, Location, Value, parse_size};
+use super::{ConfEntry, ConfValue, Location, parse_size};
 
 /// The maximum depth of files that include each other.
 const MAX_INCLUDES: usize = 16;
@@ -191,7 +191,7 @@ impl Parser<'_> {
         word
     }
 
-    fn value(&mut self) -> Result<Value> {
+    fn value(&mut self) -> Result<ConfValue> {
         // A value may stand on the next line.
         while self.peek().is_some_and(char::is_whitespace) {
             self.next();
@@ -206,14 +206,14 @@ impl Parser<'_> {
                 self.next();
                 self.nesting_depth += 1;
                 let value = match open {
-                    '{' => Value::Block(self.entries(Some('}'))?),
-                    _ => Value::List(self.list()?),
+                    '{' => ConfValue::Block(self.entries(Some('}'))?),
+                    _ => ConfValue::List(self.list()?),
                 };
                 self.nesting_depth -= 1;
                 value
             }
-            Some('(') => Value::Text(self.raw_block()?),
-            Some(quote @ ('"' | '\'')) => Value::Text(self.quoted(quote)?),
+            Some('(') => ConfValue::Text(self.raw_block()?),
+            Some(quote @ ('"' | '\'')) => ConfValue::Text(self.quoted(quote)?),
             Some(_) => {
                 let word = self.word(|c| matches!(c, ',' | ';' | ']' | '}' | '#'));
                 match word.strip_prefix('$') {
@@ -225,7 +225,7 @@ impl Parser<'_> {
         })
     }
 
-    fn list(&mut self) -> Result<Vec<Value>> {
+    fn list(&mut self) -> Result<Vec<ConfValue>> {
         let mut items = Vec::new();
         loop {
             self.skip_blank();
@@ -287,7 +287,7 @@ impl Parser<'_> {
 
     /// Returns the value of a variable: a key of this block or of an enclosing one, or else an environment
     /// variable.
-    fn variable(&mut self, name: &str) -> Result<Value> {
+    fn variable(&mut self, name: &str) -> Result<ConfValue> {
         let key = name.to_ascii_lowercase();
         let found = self.scopes.iter_mut().rev().flat_map(|scope| scope.iter_mut().rev());
         if let Some(entry) = found.into_iter().find(|entry| entry.key == key) {
@@ -319,28 +319,28 @@ impl Parser<'_> {
 }
 
 /// Counts the values in a value, itself included.
-fn count(value: &Value) -> usize {
+fn count(value: &ConfValue) -> usize {
     1 + match value {
-        Value::List(items) => items.iter().map(count).sum(),
-        Value::Block(entries) => entries.iter().map(|entry| count(&entry.value)).sum(),
+        ConfValue::List(items) => items.iter().map(count).sum(),
+        ConfValue::Block(entries) => entries.iter().map(|entry| count(&entry.value)).sum(),
         _ => 0,
     }
 }
 
 /// Parses an unquoted word as a number with an optional unit, a boolean, or a text.
-fn parse_unquoted(word: &str) -> Value {
+fn parse_unquoted(word: &str) -> ConfValue {
     match word.to_ascii_lowercase().as_str() {
-        "true" | "yes" | "on" => return Value::Bool(true),
-        "false" | "no" | "off" => return Value::Bool(false),
+        "true" | "yes" | "on" => return ConfValue::Bool(true),
+        "false" | "no" | "off" => return ConfValue::Bool(false),
         _ => {}
     }
     if let Some(number) = parse_size(word) {
-        return Value::Int(number);
+        return ConfValue::Int(number);
     }
     let starts_like_number = word.starts_with(|c: char| c.is_ascii_digit() || c == '-');
     match word.parse::<f64>() {
-        Ok(number) if starts_like_number && word.contains('.') => Value::Float(number),
-        _ => Value::Text(word.to_owned()),
+        Ok(number) if starts_like_number && word.contains('.') => ConfValue::Float(number),
+        _ => ConfValue::Text(word.to_owned()),
     }
 }
 
@@ -349,7 +349,7 @@ mod tests {
     use super::super::tests::{entry, read_text};
     use super::*;
 
-    fn value(text: &str) -> Value {
+    fn value(text: &str) -> ConfValue {
         let entries = read_text("value.conf", &format!("key {text}\n")).unwrap();
         assert_eq!(entries.len(), 1, "{text}");
         entries[0].value.clone()
@@ -357,18 +357,18 @@ mod tests {
 
     #[test]
     fn values_are_parsed_as_numbers_booleans_or_texts() {
-        let text = |text: &str| Value::Text(text.to_owned());
-        assert_eq!(value("4222"), Value::Int(4222));
-        assert_eq!(value("-1"), Value::Int(-1));
-        assert_eq!(value("128KB"), Value::Int(131_072));
-        assert_eq!(value("3MiB"), Value::Int(3 << 20));
-        assert_eq!(value("1k"), Value::Int(1_000));
-        assert_eq!(value("1.5"), Value::Float(1.5));
-        assert_eq!(value("yes"), Value::Bool(true));
-        assert_eq!(value("Off"), Value::Bool(false));
+        let text = |text: &str| ConfValue::Text(text.to_owned());
+        assert_eq!(value("4222"), ConfValue::Int(4222));
+        assert_eq!(value("-1"), ConfValue::Int(-1));
+        assert_eq!(value("128KB"), ConfValue::Int(131_072));
+        assert_eq!(value("3MiB"), ConfValue::Int(3 << 20));
+        assert_eq!(value("1k"), ConfValue::Int(1_000));
+        assert_eq!(value("1.5"), ConfValue::Float(1.5));
+        assert_eq!(value("yes"), ConfValue::Bool(true));
+        assert_eq!(value("Off"), ConfValue::Bool(false));
         assert_eq!(value("127.0.0.1:4222"), text("127.0.0.1:4222"));
         assert_eq!(value("127.0.0.1"), text("127.0.0.1"));
-        assert_eq!(value("2m"), Value::Int(2_000_000));
+        assert_eq!(value("2m"), ConfValue::Int(2_000_000));
         assert_eq!(value("\"2m\""), text("2m"));
         assert_eq!(value("nats://a:1 # here"), text("nats://a:1"));
         assert_eq!(value("'a \"b\\'"), text("a \"b\\"));
@@ -398,10 +398,10 @@ mod tests {
     #[test]
     fn blocks_and_lists_nest() {
         let outer = entry("js { one: [1, 2 3], two { three: \"x\" } }");
-        let Value::Block(inner) = &outer.value else { panic!("{outer:?}") };
-        let Value::List(items) = &inner[0].value else { panic!("{inner:?}") };
+        let ConfValue::Block(inner) = &outer.value else { panic!("{outer:?}") };
+        let ConfValue::List(items) = &inner[0].value else { panic!("{inner:?}") };
         assert_eq!(items.len(), 3);
-        let Value::Block(innermost) = &inner[1].value else { panic!("{inner:?}") };
+        let ConfValue::Block(innermost) = &inner[1].value else { panic!("{inner:?}") };
         assert_eq!(innermost[0].text().unwrap(), "x");
     }
 
@@ -410,9 +410,9 @@ mod tests {
         read_text("inner.conf", "limit: 7\n").unwrap();
         let entries = read_text("outer.conf", "p: 4\nb { q: $P\n include inner.conf\n r: $limit }");
         let entries = entries.unwrap();
-        let Value::Block(inner) = &entries[1].value else { panic!("{entries:?}") };
-        let numbers: Vec<Value> = inner.iter().map(|entry| entry.value.clone()).collect();
-        assert_eq!(numbers, [Value::Int(4), Value::Int(7), Value::Int(7)]);
+        let ConfValue::Block(inner) = &entries[1].value else { panic!("{entries:?}") };
+        let numbers: Vec<ConfValue> = inner.iter().map(|entry| entry.value.clone()).collect();
+        assert_eq!(numbers, [ConfValue::Int(4), ConfValue::Int(7), ConfValue::Int(7)]);
     }
 
     #[test]

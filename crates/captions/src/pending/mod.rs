@@ -14,7 +14,7 @@ use windtunnel_query::apps::busy::busy_apps;
 use windtunnel_query::diagnosis;
 use windtunnel_query::format::time_left;
 use windtunnel_query::names::Names;
-use windtunnel_query::pending::{Awaited, Due, Pending};
+use windtunnel_query::pending::{Due, Pending, PendingThing};
 use windtunnel_query::streams::stream_content::{get, is_tombstone};
 use windtunnel_text::{capitalized, list};
 
@@ -114,7 +114,7 @@ pub fn waits_for_run(program: &str) -> String {
 /// Returns the words for the things that a reader needs to know of, the most important first.
 fn worth_telling(world: &World, pending: &[Pending]) -> Vec<(Due, Words)> {
     let is_usual = |it: &Pending| {
-        matches!(it.awaited, Awaited::Work(Unfinished::Replica { .. }))
+        matches!(it.awaited, PendingThing::Work(Unfinished::Replica { .. }))
             && it.due.time().is_some_and(|at| at <= world.now() + USUAL_REPLICA_DELAY)
     };
     let mut sorted: Vec<&Pending> = pending.iter().filter(|it| !is_usual(it)).collect();
@@ -150,14 +150,14 @@ fn describe_busy_apps(world: &World) -> Option<String> {
 fn describe_pending(world: &World, pending: &Pending) -> Option<Words> {
     let left = || Some(time_left(pending.due.time()?.since(world.now())));
     Some(match &pending.awaited {
-        Awaited::Work(work) if work::is_in_background(world, work) => return None,
-        Awaited::Work(work) if pending.due == Due::Blocked => work::blocked(world, work)?,
-        Awaited::Work(work) => work::in_progress(world, work)?,
-        Awaited::Effect => Words::plain(format!("the next event is due in {}", left()?)),
-        Awaited::Expiry { stream, seq } => {
+        PendingThing::Work(work) if work::is_in_background(world, work) => return None,
+        PendingThing::Work(work) if pending.due == Due::Blocked => work::blocked(world, work)?,
+        PendingThing::Work(work) => work::in_progress(world, work)?,
+        PendingThing::Effect => Words::plain(format!("the next event is due in {}", left()?)),
+        PendingThing::Expiry { stream, seq } => {
             Words::plain(format!("{} expires in {}", expiring(world, stream, *seq)?, left()?))
         }
-        Awaited::Fence { promoted, origin } => {
+        PendingThing::Fence { promoted, origin } => {
             let [new, old] = [promoted, origin].map(|it| {
                 format!("{} in {}", display_name(&it.name), Names::new(world).cluster(it.cluster))
             });
@@ -165,12 +165,14 @@ fn describe_pending(world: &World, pending: &Pending) -> Option<Words> {
                 "{new} and {old} both accept messages. Fence the old stream: take away its subjects"
             ))
         }
-        Awaited::Program(program) => Words::named(format!("{} is running", world.name(*program))),
-        Awaited::ProgramTimer(program) => {
+        PendingThing::Program(program) => {
+            Words::named(format!("{} is running", world.name(*program)))
+        }
+        PendingThing::ProgramTimer(program) => {
             Words::named(format!("{} is waiting", world.name(*program)))
                 .about(Entity::App(*program))
         }
-        Awaited::Run(program) => Words::named(waits_for_run(world.name(*program))),
+        PendingThing::Run(program) => Words::named(waits_for_run(world.name(*program))),
     })
 }
 

@@ -12,7 +12,7 @@ use windtunnel_query::format::time_left;
 use windtunnel_query::names::{Names, stream_name};
 use windtunnel_query::outages::partition::is_region_down;
 use windtunnel_query::outages::retry::Retry;
-use windtunnel_query::pending::{Awaited, Due, Pending};
+use windtunnel_query::pending::{Due, Pending, PendingThing};
 use windtunnel_query::streams::stream_move::Move;
 use windtunnel_text::count;
 
@@ -192,14 +192,14 @@ pub(super) fn is_in_background(world: &World, work: &Unfinished) -> bool {
 
 /// Returns whether something is the connection of an app that is cut off from its running servers.
 pub(super) fn is_cut_off(world: &World, pending: &Pending) -> bool {
-    let Awaited::Work(Unfinished::Connection(app)) = pending.awaited else { return false };
+    let PendingThing::Work(Unfinished::Connection(app)) = pending.awaited else { return false };
     pending.due == Due::Blocked && matches!(world.app_outage(app), Some(Outage::LinkDown { .. }))
 }
 
 /// Returns the dead region that blocks something, if that is a mirror or source.
 pub(super) fn stopped_by(world: &World, pending: &Pending) -> Option<ClusterId> {
     match &pending.awaited {
-        Awaited::Work(Unfinished::Contact(name)) if pending.due == Due::Blocked => {
+        PendingThing::Work(Unfinished::Contact(name)) if pending.due == Due::Blocked => {
             dead_region_on_route(world, &name.find(world)?)
         }
         _ => None,
@@ -216,14 +216,15 @@ fn dead_region_on_route(world: &World, view: &SourcingView<'_>) -> Option<Cluste
 pub(super) fn have_same_obstacle(world: &World, one: &Pending, other: &Pending) -> bool {
     if let Some(dead) = stopped_by(world, one) {
         return match &other.awaited {
-            Awaited::Work(Unfinished::Connection(app) | Unfinished::Setup(app)) => {
+            PendingThing::Work(Unfinished::Connection(app) | Unfinished::Setup(app)) => {
                 world.cluster_of(*app) == Some(dead)
             }
-            Awaited::Work(Unfinished::Election(stream)) => stream.cluster == dead,
+            PendingThing::Work(Unfinished::Election(stream)) => stream.cluster == dead,
             _ => stopped_by(world, other) == Some(dead),
         };
     }
-    let (Awaited::Work(one), Awaited::Work(other)) = (&one.awaited, &other.awaited) else {
+    let (PendingThing::Work(one), PendingThing::Work(other)) = (&one.awaited, &other.awaited)
+    else {
         return false;
     };
     match (one, other) {

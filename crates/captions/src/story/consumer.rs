@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::jetstream::consumer::Hold;
-use windtunnel_engine::jetstream::sourcing::Kind;
+use windtunnel_engine::jetstream::sourcing::SourcingKind;
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::api::{AckPolicy, ApiError, StreamSource};
 use windtunnel_engine::server::{ConsumerNote, Note, SourcingNote};
@@ -178,7 +178,7 @@ pub(super) fn sourcing<'a>(
     stream: &'a Arc<str>,
     origin: &'a str,
     source: &StreamSource,
-    kind: Kind,
+    kind: SourcingKind,
     what: &'a SourcingNote,
 ) -> Option<Template<'a>> {
     let name = cx.stream(stream);
@@ -223,7 +223,7 @@ pub(super) fn sourcing<'a>(
                 );
             }
             let delay = Word::AfterStored(remote.map(|it| it.delay));
-            if kind == Kind::Source && before != now {
+            if kind == SourcingKind::Source && before != now {
                 return tell!(
                     Topic::Copied,
                     "{} copies {} from {} as {}{}",

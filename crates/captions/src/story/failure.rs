@@ -3,7 +3,7 @@
 
 use windtunnel_engine::client::{Call, CallOutcome, kv, object};
 use windtunnel_engine::nats::api::ApiError;
-use windtunnel_engine::world::results::{CallId, Reason};
+use windtunnel_engine::world::results::{CallId, OutcomeReason};
 use windtunnel_engine::world::{ClusterId, Group, Obstacle, Outage};
 use windtunnel_query::outages::partition::is_region_down;
 
@@ -84,7 +84,9 @@ fn dead_region(cx: &Context<'_>, call: AppCall<'_>) -> Option<ClusterId> {
     let world = cx.world();
     let requests = &world.traffic_of(call.by)?.requests;
     let request = requests.iter().rfind(|it| it.call == Some(CallId::Op(call.id)))?;
-    let Some(Reason::Obstacle(Obstacle::Outage(outage))) = &request.reason else { return None };
+    let Some(OutcomeReason::Obstacle(Obstacle::Outage(outage))) = &request.reason else {
+        return None;
+    };
     let region = match outage {
         Outage::RegionDown { region, .. } => *region,
         Outage::NoQuorum { group: Group::Stream(stream), .. } => stream.cluster,

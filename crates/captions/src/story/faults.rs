@@ -1,7 +1,7 @@
 //! Stories about faults and their ends. The same fault at several places is told once.
 
 use windtunnel_engine::client::{Activity, Call, CallOutcome, Client, Note};
-use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{EventKind, Loss, OneShotFault, ProcId, ProcState};
 use windtunnel_engine::server::Timer;
 use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
@@ -235,7 +235,7 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     let has_majority = up * 2 > leaderless.replicas.len();
     let crashed = leaderless.replicas.iter().find(|copy| copy.server == cx.event.place);
     let has_led =
-        crashed.and_then(|copy| copy.raft).is_some_and(|raft| raft.role() == Role::Leader);
+        crashed.and_then(|copy| copy.raft).is_some_and(|raft| raft.role() == RaftRole::Leader);
     if has_majority && !has_led {
         tell!(Topic::Crashes, "{me} crashes")
     } else if has_majority {

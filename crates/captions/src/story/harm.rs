@@ -18,7 +18,7 @@ use windtunnel_text::{capitalized, spelled};
 
 use super::nouns::noun;
 use super::removed::foreign_acker;
-use super::topic::Role;
+use super::topic::StoryRole;
 use super::{Story, Topic};
 
 /// The most kinds of harm that are listed after the first.
@@ -54,7 +54,7 @@ impl Story {
             process: None,
             weight: Topic::Harm.row().weight,
             label: label(worst.kind.count).to_owned(),
-            role: Role::Result,
+            role: StoryRole::Result,
         })
     }
 }

@@ -56,7 +56,7 @@ use windtunnel_query::streams::stream_content::{StoredMessage, get};
 use super::HopEvents;
 pub use harm::harmed_stream;
 use template::Template;
-use topic::{Label, Row, Topic};
+use topic::{Row, Topic, TopicLabel};
 use words::Word;
 
 /// The number of earlier events that are searched for a similar one.
@@ -76,7 +76,7 @@ pub struct Story {
     /// One to three words, for a timeline.
     pub label: String,
     /// The part that the story plays in the outcome of an action.
-    pub role: topic::Role,
+    pub role: topic::StoryRole,
 }
 
 /// A value that is equal for stories that repeat each other, whatever their words.
@@ -122,7 +122,7 @@ impl Story {
 
     /// Returns whether it merely confirms a setting or a lookup. A script needs no such caption.
     pub fn only_confirms(&self) -> bool {
-        self.role == topic::Role::Detail
+        self.role == topic::StoryRole::Detail
             || matches!(self.topic, Topic::Reconfigured | Topic::AppChanges | Topic::LinkChanges)
     }
 
@@ -170,8 +170,8 @@ fn write(cx: &Context<'_>, template: Template<'_>, hop: &Hop) -> Story {
         None => super::event(cx.step.past, cx.event),
     };
     let (label, process) = match label {
-        Label::Fixed(label) => (label.to_owned(), None),
-        Label::OfProcess(does) => {
+        TopicLabel::Fixed(label) => (label.to_owned(), None),
+        TopicLabel::OfProcess(does) => {
             let process = cx.event.place;
             (format!("{} {does}", cx.names.world().short_name(process)), Some(process))
         }

@@ -8,7 +8,7 @@ use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::server::{META, Note};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
-use windtunnel_query::stores::bucket::Loss;
+use windtunnel_query::stores::bucket::RefusedUpdate;
 use windtunnel_query::streams::stream_content::{is_tombstone, newest};
 
 use super::call::{AppCall, Prospect, is_routine};
@@ -110,7 +110,8 @@ pub(super) fn describe_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
             cx.stream(stream),
             Word::Number(*seq)
         ),
-        Note::Rejected { stream, error } => match Loss::from_event(cx.step.past, cx.event) {
+        Note::Rejected { stream, error } => match RefusedUpdate::from_event(cx.step.past, cx.event)
+        {
             Some(loss) => rejected_update(cx, stream, &loss),
             None => tell!(
                 Topic::Rejected,
@@ -225,7 +226,11 @@ fn writer(cx: &Context<'_>, stream: &str, seq: u64) -> Option<ProcId> {
 }
 
 /// Returns the story of an update that was rejected because another client changed the key first.
-fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Template<'a>> {
+fn rejected_update<'a>(
+    cx: &Context<'a>,
+    stream: &str,
+    loss: &RefusedUpdate,
+) -> Option<Template<'a>> {
     let loser = Word::Who(loss.by);
     // The subject is taken from the trace, not from `loss`, because the word must borrow from the world.
     let key = Word::Name(rejected_subject(cx)?);

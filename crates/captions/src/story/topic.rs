@@ -1,7 +1,7 @@
 //! The topics of stories, the most important first. Weights are relative, so they are all in this one list:
 //! among the events of a step, or the steps of an action, those with the highest weights are shown.
 
-use Label::{Fixed, OfProcess};
+use TopicLabel::{Fixed, OfProcess};
 
 /// The minimum weight of a story that is always noteworthy, even if its event is routine.
 pub const MIN_NEWS_WEIGHT: u8 = 86;
@@ -11,7 +11,7 @@ pub const MIN_NOTABLE_WEIGHT: u8 = 60;
 /// if nothing else happens.
 pub const MIN_SHOWN_WEIGHT: u8 = 40;
 
-/// The minimum weight at which a topic has the role [`Role::Result`] by default.
+/// The minimum weight at which a topic has the role [`StoryRole::Result`] by default.
 const MIN_RESULT_WEIGHT: u8 = 58;
 
 /// The properties of a topic.
@@ -21,15 +21,15 @@ pub(super) struct Row {
     pub(super) weight: u8,
     /// True if something went wrong.
     pub(super) fault: bool,
-    pub(super) label: Label,
-    pub(super) role: Role,
+    pub(super) label: TopicLabel,
+    pub(super) role: StoryRole,
     /// The topic that tells the same in other words, so that the two count as repeats of each other.
     pub(super) repeats: Option<Topic>,
 }
 
 /// The part that a story has in the outcome of an action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Role {
+pub enum StoryRole {
     /// A request of the CLI or of a library that means little to the user.
     Detail,
     /// The beginning of an action, or an intermediate step.
@@ -42,21 +42,21 @@ pub enum Role {
 
 impl Row {
     /// Returns a row whose role follows from its weight.
-    const fn new(weight: u8, fault: bool, label: Label) -> Self {
-        let role = if weight >= MIN_RESULT_WEIGHT { Role::Result } else { Role::Step };
+    const fn new(weight: u8, fault: bool, label: TopicLabel) -> Self {
+        let role = if weight >= MIN_RESULT_WEIGHT { StoryRole::Result } else { StoryRole::Step };
         Self { weight, fault, label, role, repeats: None }
     }
 
     const fn detail(self) -> Self {
-        Self { role: Role::Detail, ..self }
+        Self { role: StoryRole::Detail, ..self }
     }
 
     const fn step(self) -> Self {
-        Self { role: Role::Step, ..self }
+        Self { role: StoryRole::Step, ..self }
     }
 
     const fn effect(self) -> Self {
-        Self { role: Role::Effect, ..self }
+        Self { role: StoryRole::Effect, ..self }
     }
 
     const fn repeats(self, topic: Topic) -> Self {
@@ -66,18 +66,18 @@ impl Row {
 
 /// One to three words for the timeline.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Label {
+pub(super) enum TopicLabel {
     /// A fixed label.
     Fixed(&'static str),
     /// A label that follows the name of the process at which the event happens: "n2 crashes".
     OfProcess(&'static str),
 }
 
-const fn normal(weight: u8, label: Label) -> Row {
+const fn normal(weight: u8, label: TopicLabel) -> Row {
     Row::new(weight, false, label)
 }
 
-const fn fault(weight: u8, label: Label) -> Row {
+const fn fault(weight: u8, label: TopicLabel) -> Row {
     Row::new(weight, true, label)
 }
 

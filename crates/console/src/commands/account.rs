@@ -2,7 +2,7 @@
 
 use crate::handlers::{account, events, rtt};
 
-use super::{Arg, Command, Flag, JSON, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, Flag, JSON, Verb};
 
 pub(super) const ACCOUNT: Command =
     Command::new("account", "Show account information").aliases(&["a"]).subs(&[INFO]);
@@ -17,7 +17,11 @@ pub(super) const RTT: Command =
     Command::new("rtt", "Measure the round-trip time to the client's server")
         .verb(Verb::Rtt)
         .handler(rtt::rtt)
-        .args(&[Arg::new("iterations", Kind::Number, "How many times to measure (default 5)")])
+        .args(&[Arg::new(
+            "iterations",
+            ArgumentKind::Number,
+            "How many times to measure (default 5)",
+        )])
         .flag_groups(&[&[JSON]]);
 
 pub(super) const EVENTS: Command = Command::new("events", "Show JetStream advisories")
@@ -28,12 +32,16 @@ pub(super) const EVENTS: Command = Command::new("events", "Show JetStream adviso
     .aliases(&["event", "e"])
     .handler(events::events)
     .flag_groups(&[&[
-        Flag::new("all", Kind::Switch, "Show all events").short('a'),
+        Flag::new("all", ArgumentKind::Switch, "Show all events").short('a'),
         JSON,
-        Flag::new("short", Kind::Switch, "Print one line for each event"),
-        Flag::new("filter", Kind::Text, "Only events that contain this text"),
-        Flag::new("js-metric", Kind::Negatable, "Show JetStream metrics"),
-        Flag::new("js-advisory", Kind::Negatable, "Show JetStream advisories"),
-        Flag::new("srv-advisory", Kind::Negatable, "Ignored: servers send no advisories here"),
-        Flag::new("subjects", Kind::Pattern, "Show the messages on this subject").many(),
+        Flag::new("short", ArgumentKind::Switch, "Print one line for each event"),
+        Flag::new("filter", ArgumentKind::Text, "Only events that contain this text"),
+        Flag::new("js-metric", ArgumentKind::Negatable, "Show JetStream metrics"),
+        Flag::new("js-advisory", ArgumentKind::Negatable, "Show JetStream advisories"),
+        Flag::new(
+            "srv-advisory",
+            ArgumentKind::Negatable,
+            "Ignored: servers send no advisories here",
+        ),
+        Flag::new("subjects", ArgumentKind::Pattern, "Show the messages on this subject").many(),
     ]]);

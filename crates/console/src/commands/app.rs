@@ -3,28 +3,28 @@
 use crate::handlers::answer;
 use windtunnel_engine::client::Behaviour;
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, Flag, Verb};
 
 pub(super) const APP: Command =
     Command::new("app", "Add and configure apps").subs(&[ADD, SET, MOVE, REMOVE]).console_only();
 
-const NAME: Arg = Arg::required("app", Kind::Client, "The app");
+const NAME: Arg = Arg::required("app", ArgumentKind::Client, "The app");
 
 const ADD: Command = Command::new("add", "Add an app")
     .more(&["Without --set, the app's settings are chosen to suit the existing streams."])
     .verb(Verb::AddApp)
     .args(&[
-        Arg::required("kind", Kind::OneOf(&Behaviour::KINDS), "The kind of app"),
+        Arg::required("kind", ArgumentKind::OneOf(&Behaviour::KINDS), "The kind of app"),
         Arg::new(
             "name",
-            Kind::Token,
+            ArgumentKind::Token,
             "The app's name. By default, its kind and a number, such as worker-1",
         ),
     ])
     .flag_groups(&[&[
-        Flag::new("cluster", Kind::Cluster, "The cluster that the app connects to"),
-        Flag::new("stream", Kind::Stream, "The stream or bucket that the app uses"),
-        Flag::new("set", Kind::Pair, "A setting, as name=value").many(),
+        Flag::new("cluster", ArgumentKind::Cluster, "The cluster that the app connects to"),
+        Flag::new("stream", ArgumentKind::Stream, "The stream or bucket that the app uses"),
+        Flag::new("set", ArgumentKind::Pair, "A setting, as name=value").many(),
     ]]);
 
 const SET: Command = Command::new("set", "Change an app's setting")
@@ -32,8 +32,8 @@ const SET: Command = Command::new("set", "Change an app's setting")
     .verb(Verb::SetApp)
     .args(&[
         NAME,
-        Arg::required("setting", Kind::Text, "The name of the setting"),
-        Arg::required("value", Kind::Text, "Its new value"),
+        Arg::required("setting", ArgumentKind::Text, "The name of the setting"),
+        Arg::required("value", ArgumentKind::Text, "Its new value"),
     ]);
 
 const MOVE: Command = Command::new(
@@ -46,16 +46,20 @@ const MOVE: Command = Command::new(
 .verb(Verb::MoveApp)
 .args(&[
     NAME,
-    Arg::new("region", Kind::Cluster, "The cluster to move to. The app's fallbacks are removed"),
+    Arg::new(
+        "region",
+        ArgumentKind::Cluster,
+        "The cluster to move to. The app's fallbacks are removed",
+    ),
 ])
 .flag_groups(&[&[
     Flag::new(
         "fallback",
-        Kind::Cluster,
+        ArgumentKind::Cluster,
         "Another cluster to try when the app loses its connection",
     ),
-    Flag::new("stream", Kind::Stream, "The stream that a worker continues with"),
-    Flag::new("consumer", Kind::Consumer, "The consumer that a worker continues with"),
+    Flag::new("stream", ArgumentKind::Stream, "The stream that a worker continues with"),
+    Flag::new("consumer", ArgumentKind::Consumer, "The consumer that a worker continues with"),
 ]]);
 
 const REMOVE: Command = Command::new("remove", "Remove an app").verb(Verb::RemoveApp).args(&[NAME]);
@@ -70,17 +74,21 @@ pub(super) const ANSWER: Command =
         .verb(Verb::Answer)
         .handler(answer::answer)
         .args(&[
-            Arg::required("answer", Kind::OneOf(&["ack", "nak", "progress", "term"]), "The answer"),
+            Arg::required(
+                "answer",
+                ArgumentKind::OneOf(&["ack", "nak", "progress", "term"]),
+                "The answer",
+            ),
             Arg::new(
                 "sequence",
-                Kind::Number,
+                ArgumentKind::Number,
                 "The message's sequence number. By default, the last message received",
             ),
         ])
         .flag_groups(&[&[
-            Flag::new("stream", Kind::Stream, "The stream that the message is from"),
-            Flag::new("consumer", Kind::Consumer, "The consumer that delivered it"),
-            Flag::new("delay", Kind::Duration, "With nak: the redelivery delay"),
-            Flag::new("reason", Kind::Text, "With term: why it can't be processed"),
+            Flag::new("stream", ArgumentKind::Stream, "The stream that the message is from"),
+            Flag::new("consumer", ArgumentKind::Consumer, "The consumer that delivered it"),
+            Flag::new("delay", ArgumentKind::Duration, "With nak: the redelivery delay"),
+            Flag::new("reason", ArgumentKind::Text, "With term: why it can't be processed"),
         ]])
         .console_only();

@@ -3,7 +3,7 @@
 use crate::handlers::consumer::{change, list, state, take};
 
 use super::stream::{ALL, CONFIG_FILE};
-use super::{Arg, Command, FORCE, Flag, JSON, Kind, NO_SELECT, Verb};
+use super::{Arg, ArgumentKind, Command, FORCE, Flag, JSON, NO_SELECT, Verb};
 
 pub(super) const CONSUMER: Command = Command::new("consumer", "Work with consumers")
     .aliases(&["con", "obs", "c"])
@@ -14,84 +14,111 @@ pub(super) const CONSUMER: Command = Command::new("consumer", "Work with consume
     .flag_groups(&[&[ALL]]);
 
 /// The ack wait. `consumer next` has an unrelated flag with the same name.
-pub(crate) const ACK_WAIT: Flag =
-    Flag::new("wait", Kind::Duration, "The ack wait: how long a client has before a redelivery");
-const STREAM: Arg = Arg::new("stream", Kind::Stream, "The stream's name");
-const CONSUMER_NAME: Arg = Arg::new("consumer", Kind::Consumer, "The consumer's name");
+pub(crate) const ACK_WAIT: Flag = Flag::new(
+    "wait",
+    ArgumentKind::Duration,
+    "The ack wait: how long a client has before a redelivery",
+);
+const STREAM: Arg = Arg::new("stream", ArgumentKind::Stream, "The stream's name");
+const CONSUMER_NAME: Arg = Arg::new("consumer", ArgumentKind::Consumer, "The consumer's name");
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("description", Kind::Text, "A description"),
-    Flag::new("filter", Kind::Subjects, "Only messages on these subjects, separated by commas")
-        .many(),
+    Flag::new("description", ArgumentKind::Text, "A description"),
+    Flag::new(
+        "filter",
+        ArgumentKind::Subjects,
+        "Only messages on these subjects, separated by commas",
+    )
+    .many(),
     ACK_WAIT,
     Flag::new(
         "max-deliver",
-        Kind::Number,
+        ArgumentKind::Number,
         "The maximum number of deliveries per message; -1: no limit",
     ),
-    Flag::new("max-pending", Kind::Number, "How many messages may wait for an ack"),
-    Flag::new("backoff", Kind::OneOf(&["linear", "none"]), "Wait longer before each redelivery"),
-    Flag::new("backoff-steps", Kind::Number, "The number of backoff steps").default("10"),
-    Flag::new("backoff-min", Kind::Duration, "The shortest wait").default("1m"),
-    Flag::new("backoff-max", Kind::Duration, "The longest wait").default("20m"),
-    Flag::new("max-pull-batch", Kind::Number, "How many messages a pull may ask for"),
-    Flag::new("max-pull-expire", Kind::Duration, "How long a pull may wait"),
-    Flag::new("max-pull-bytes", Kind::Number, "How many bytes a pull may ask for"),
-    Flag::new("headers-only", Kind::Negatable, "Deliver headers only"),
+    Flag::new("max-pending", ArgumentKind::Number, "How many messages may wait for an ack"),
+    Flag::new(
+        "backoff",
+        ArgumentKind::OneOf(&["linear", "none"]),
+        "Wait longer before each redelivery",
+    ),
+    Flag::new("backoff-steps", ArgumentKind::Number, "The number of backoff steps").default("10"),
+    Flag::new("backoff-min", ArgumentKind::Duration, "The shortest wait").default("1m"),
+    Flag::new("backoff-max", ArgumentKind::Duration, "The longest wait").default("20m"),
+    Flag::new("max-pull-batch", ArgumentKind::Number, "How many messages a pull may ask for"),
+    Flag::new("max-pull-expire", ArgumentKind::Duration, "How long a pull may wait"),
+    Flag::new("max-pull-bytes", ArgumentKind::Number, "How many bytes a pull may ask for"),
+    Flag::new("headers-only", ArgumentKind::Negatable, "Deliver headers only"),
     Flag::new(
         "inactive-threshold",
-        Kind::Duration,
+        ArgumentKind::Duration,
         "Remove the consumer when it is unused for this long",
     ),
-    Flag::new("sample", Kind::Number, "The percentage of acks that are reported as metrics"),
-    Flag::new("target", Kind::Text, "Push to this subject"),
-    Flag::new("replicas", Kind::Number, "The number of replicas; 0: as many as the stream"),
-    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
+    Flag::new(
+        "sample",
+        ArgumentKind::Number,
+        "The percentage of acks that are reported as metrics",
+    ),
+    Flag::new("target", ArgumentKind::Text, "Push to this subject"),
+    Flag::new("replicas", ArgumentKind::Number, "The number of replicas; 0: as many as the stream"),
+    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
 ];
 
 /// The flags of `add` and `copy` only.
 const CREATE_ONLY: &[Flag] = &[
-    Flag::new("pull", Kind::Switch, "Clients ask for messages (the default without --target)"),
+    Flag::new(
+        "pull",
+        ArgumentKind::Switch,
+        "Clients ask for messages (the default without --target)",
+    ),
     Flag::new(
         "deliver",
-        Kind::Text,
+        ArgumentKind::Text,
         "Where to start: all, new, last, subject, 1h, or a sequence number",
     )
     .default("all"),
-    Flag::new("deliver-group", Kind::Text, "Push to one member of this queue group"),
-    Flag::new("ack", Kind::OneOf(&["none", "all", "explicit"]), "How clients acknowledge"),
+    Flag::new("deliver-group", ArgumentKind::Text, "Push to one member of this queue group"),
+    Flag::new("ack", ArgumentKind::OneOf(&["none", "all", "explicit"]), "How clients acknowledge"),
     Flag::new(
         "replay",
-        Kind::OneOf(&["instant", "original"]),
+        ArgumentKind::OneOf(&["instant", "original"]),
         "How fast old messages are delivered",
     ),
-    Flag::new("ephemeral", Kind::Switch, "Remove the consumer when it is no longer used"),
-    Flag::new("flow-control", Kind::Switch, "A push consumer waits for a slow subscriber"),
+    Flag::new("ephemeral", ArgumentKind::Switch, "Remove the consumer when it is no longer used"),
+    Flag::new("flow-control", ArgumentKind::Switch, "A push consumer waits for a slow subscriber"),
     Flag::new(
         "heartbeat",
-        Kind::Duration,
+        ArgumentKind::Duration,
         "How often a push consumer sends a heartbeat; -1: never",
     ),
-    Flag::new("max-waiting", Kind::Number, "How many pulls may wait"),
-    Flag::new("bps", Kind::Number, "The maximum bits per second of a push consumer"),
-    Flag::new("memory", Kind::Switch, "Keep its state in memory only"),
-    Flag::new("pause", Kind::Text, "Start paused, until a time or for a duration"),
+    Flag::new("max-waiting", ArgumentKind::Number, "How many pulls may wait"),
+    Flag::new("bps", ArgumentKind::Number, "The maximum bits per second of a push consumer"),
+    Flag::new("memory", ArgumentKind::Switch, "Keep its state in memory only"),
+    Flag::new("pause", ArgumentKind::Text, "Start paused, until a time or for a duration"),
     Flag::new(
         "pinned-groups",
-        Kind::Text,
+        ArgumentKind::Text,
         "Priority groups in which one client receives all messages",
     )
     .many(),
-    Flag::new("pinned-ttl", Kind::Duration, "How long a client stays pinned without asking again"),
+    Flag::new(
+        "pinned-ttl",
+        ArgumentKind::Duration,
+        "How long a client stays pinned without asking again",
+    ),
     Flag::new(
         "overflow-groups",
-        Kind::Text,
+        ArgumentKind::Text,
         "Priority groups for pulls that are served only above a backlog",
     )
     .many(),
-    Flag::new("prioritized-groups", Kind::Text, "Priority groups in which urgent pulls come first")
-        .many(),
+    Flag::new(
+        "prioritized-groups",
+        ArgumentKind::Text,
+        "Priority groups in which urgent pulls come first",
+    )
+    .many(),
 ];
 
 const ADD: Command = Command::new("add", "Create a consumer")
@@ -111,7 +138,7 @@ const ADD: Command = Command::new("add", "Create a consumer")
         &[
             CONFIG_FILE,
             JSON,
-            Flag::new("defaults", Kind::Switch, "Use the defaults for everything else"),
+            Flag::new("defaults", ArgumentKind::Switch, "Use the defaults for everything else"),
         ],
     ]);
 
@@ -125,7 +152,7 @@ const EDIT: Command = Command::new("edit", "Change a consumer's configuration")
             JSON,
             CONFIG_FILE,
             FORCE,
-            Flag::new("dry-run", Kind::Switch, "Show the changes without applying them"),
+            Flag::new("dry-run", ArgumentKind::Switch, "Show the changes without applying them"),
         ],
     ]);
 
@@ -134,8 +161,8 @@ const COPY: Command = Command::new("copy", "Create a consumer with the same sett
     .handler(change::copy)
     .args(&[
         Arg { required: true, ..STREAM },
-        Arg::required("source", Kind::Consumer, "The consumer to copy"),
-        Arg::required("destination", Kind::Text, "The name of the new consumer"),
+        Arg::required("source", ArgumentKind::Consumer, "The consumer to copy"),
+        Arg::required("destination", ArgumentKind::Text, "The name of the new consumer"),
     ])
     .flag_groups(&[CONFIG, CREATE_ONLY, &[JSON]]);
 
@@ -143,22 +170,34 @@ const LS: Command = Command::new("ls", "List a stream's consumers")
     .aliases(&["list"])
     .handler(list::ls)
     .args(&[STREAM])
-    .flag_groups(&[&[JSON, Flag::new("names", Kind::Switch, "Names only").short('n'), NO_SELECT]]);
+    .flag_groups(&[&[
+        JSON,
+        Flag::new("names", ArgumentKind::Switch, "Names only").short('n'),
+        NO_SELECT,
+    ]]);
 
 /// The flags that select consumers for `find`.
 const QUERY: &[Flag] = &[
-    Flag::new("pull", Kind::Switch, "Only pull consumers"),
-    Flag::new("push", Kind::Switch, "Only push consumers"),
-    Flag::new("bound", Kind::Switch, "Only those in use"),
-    Flag::new("waiting", Kind::Number, "Only consumers with fewer waiting pulls than this"),
-    Flag::new("ack-pending", Kind::Number, "Only consumers with fewer pending acks than this"),
-    Flag::new("pending", Kind::Number, "Only consumers with fewer undelivered messages than this"),
-    Flag::new("idle", Kind::Duration, "Only those that delivered nothing for this long"),
-    Flag::new("created", Kind::Duration, "Only those older than this"),
-    Flag::new("replicas", Kind::Number, "Only those with at most this many replicas"),
-    Flag::new("leader", Kind::Server, "Only those that this server leads"),
-    Flag::new("pinned", Kind::Switch, "Only those in which a client is pinned"),
-    Flag::new("invert", Kind::Negatable, "Show those that do not match instead"),
+    Flag::new("pull", ArgumentKind::Switch, "Only pull consumers"),
+    Flag::new("push", ArgumentKind::Switch, "Only push consumers"),
+    Flag::new("bound", ArgumentKind::Switch, "Only those in use"),
+    Flag::new("waiting", ArgumentKind::Number, "Only consumers with fewer waiting pulls than this"),
+    Flag::new(
+        "ack-pending",
+        ArgumentKind::Number,
+        "Only consumers with fewer pending acks than this",
+    ),
+    Flag::new(
+        "pending",
+        ArgumentKind::Number,
+        "Only consumers with fewer undelivered messages than this",
+    ),
+    Flag::new("idle", ArgumentKind::Duration, "Only those that delivered nothing for this long"),
+    Flag::new("created", ArgumentKind::Duration, "Only those older than this"),
+    Flag::new("replicas", ArgumentKind::Number, "Only those with at most this many replicas"),
+    Flag::new("leader", ArgumentKind::Server, "Only those that this server leads"),
+    Flag::new("pinned", ArgumentKind::Switch, "Only those in which a client is pinned"),
+    Flag::new("invert", ArgumentKind::Negatable, "Show those that do not match instead"),
 ];
 
 const FIND: Command = Command::new("find", "List the consumers that match")
@@ -191,12 +230,16 @@ const NEXT: Command = Command::new("next", "Get the next messages from a pull co
     .handler(take::next)
     .args(&[Arg { required: true, ..STREAM }, Arg { required: true, ..CONSUMER_NAME }])
     .flag_groups(&[&[
-        Flag::new("ack", Kind::Negatable, "Acknowledge the messages").default("true"),
-        Flag::new("nak", Kind::Switch, "Reject it: it will be redelivered"),
-        Flag::new("term", Kind::Switch, "Terminate it: it will not be redelivered"),
-        Flag::new("count", Kind::Number, "How many messages, one per pull").default("1"),
-        Flag::new("wait", Kind::Duration, "Acknowledge after a random delay of at most this time"),
-        Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
+        Flag::new("ack", ArgumentKind::Negatable, "Acknowledge the messages").default("true"),
+        Flag::new("nak", ArgumentKind::Switch, "Reject it: it will be redelivered"),
+        Flag::new("term", ArgumentKind::Switch, "Terminate it: it will not be redelivered"),
+        Flag::new("count", ArgumentKind::Number, "How many messages, one per pull").default("1"),
+        Flag::new(
+            "wait",
+            ArgumentKind::Duration,
+            "Acknowledge after a random delay of at most this time",
+        ),
+        Flag::new("raw", ArgumentKind::Switch, "Print the bodies only").short('r'),
     ]]);
 
 const SUB: Command = Command::new("sub", "Receive messages from a consumer")
@@ -207,9 +250,9 @@ const SUB: Command = Command::new("sub", "Receive messages from a consumer")
     .handler(take::sub)
     .args(&[STREAM, CONSUMER_NAME])
     .flag_groups(&[&[
-        Flag::new("ack", Kind::Negatable, "Acknowledge the messages").default("true"),
-        Flag::new("deliver-group", Kind::Text, "Ignored: the consumer's own group is used"),
-        Flag::new("raw", Kind::Switch, "Print the bodies only").short('r'),
+        Flag::new("ack", ArgumentKind::Negatable, "Acknowledge the messages").default("true"),
+        Flag::new("deliver-group", ArgumentKind::Text, "Ignored: the consumer's own group is used"),
+        Flag::new("raw", ArgumentKind::Switch, "Print the bodies only").short('r'),
     ]]);
 
 const PAUSE: Command = Command::new("pause", "Pause a consumer")
@@ -218,7 +261,11 @@ const PAUSE: Command = Command::new("pause", "Pause a consumer")
     .args(&[
         STREAM,
         CONSUMER_NAME,
-        Arg::new("until", Kind::Text, "A time such as '2026-01-05 10:00:00', or a duration"),
+        Arg::new(
+            "until",
+            ArgumentKind::Text,
+            "A time such as '2026-01-05 10:00:00', or a duration",
+        ),
     ])
     .flag_groups(&[&[FORCE]]);
 
@@ -231,19 +278,23 @@ const RESET: Command = Command::new("reset", "Make a consumer deliver again")
     .more(&["Without --sequence, it goes back to the first message that is not acknowledged."])
     .handler(state::reset)
     .args(&[STREAM, CONSUMER_NAME])
-    .flag_groups(&[&[Flag::new("sequence", Kind::Number, "The sequence to deliver next"), FORCE]]);
+    .flag_groups(&[&[
+        Flag::new("sequence", ArgumentKind::Number, "The sequence to deliver next"),
+        FORCE,
+    ]]);
 
 const UNPIN: Command = Command::new("unpin", "Unpin the client of a priority group")
     .handler(state::unpin)
-    .args(&[STREAM, CONSUMER_NAME, Arg::new("group", Kind::Text, "The priority group")])
+    .args(&[STREAM, CONSUMER_NAME, Arg::new("group", ArgumentKind::Text, "The priority group")])
     .flag_groups(&[&[FORCE]]);
 
 const REPORT: Command = Command::new("report", "Compare a stream's consumers")
     .handler(list::report)
     .args(&[STREAM])
     .flag_groups(&[&[
-        Flag::new("raw", Kind::Switch, "Show plain numbers").short('r'),
-        Flag::new("leaders", Kind::Switch, "Count the consumers that each server leads").short('l'),
+        Flag::new("raw", ArgumentKind::Switch, "Show plain numbers").short('r'),
+        Flag::new("leaders", ArgumentKind::Switch, "Count the consumers that each server leads")
+            .short('l'),
     ]]);
 
 const CLUSTER: Command =
@@ -255,6 +306,10 @@ const STEP_DOWN: Command =
         .handler(state::step_down)
         .args(&[STREAM, CONSUMER_NAME])
         .flag_groups(&[&[
-            Flag::new("preferred", Kind::Server, "The server that should become the leader"),
+            Flag::new(
+                "preferred",
+                ArgumentKind::Server,
+                "The server that should become the leader",
+            ),
             FORCE,
         ]]);

@@ -2,7 +2,7 @@
 
 use crate::handlers::ContextAction;
 
-use super::{Arg, Command, Flag, JSON, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, Flag, JSON, Verb};
 
 /// The flags for authentication and TLS. Every command takes them, and says that they have no effect.
 pub(crate) const CREDENTIALS: &[Flag] = &[
@@ -18,8 +18,8 @@ pub(crate) const CREDENTIALS: &[Flag] = &[
     ignored("tlscert"),
     ignored("tlskey"),
     ignored("tlsca"),
-    Flag { kind: Kind::Negatable, ..ignored("tlsfirst") },
-    Flag { kind: Kind::Negatable, ..ignored("tls-first") },
+    Flag { kind: ArgumentKind::Negatable, ..ignored("tlsfirst") },
+    Flag { kind: ArgumentKind::Negatable, ..ignored("tls-first") },
 ];
 
 /// The other flags that every command takes without an effect.
@@ -31,7 +31,7 @@ pub(crate) const IGNORED_CONNECTION_FLAGS: &[Flag] = &[
 ];
 
 const fn ignored(name: &'static str) -> Flag {
-    Flag::new(name, Kind::Text, "Ignored")
+    Flag::new(name, ArgumentKind::Text, "Ignored")
 }
 
 pub(super) const CONTEXT: Command = Command::new(
@@ -45,15 +45,16 @@ pub(super) const CONTEXT: Command = Command::new(
 .aliases(&["ctx"])
 .subs(&[ADD, COPY, LS, RM, SELECT, UNSELECT, PREVIOUS, INFO, VALIDATE]);
 
-const NAME: Arg = Arg::new("name", Kind::Cluster, "The context's name");
-const NEW_NAME: Arg = Arg::required("name", Kind::Text, "The name of the new context");
-const CONNECT: Flag = Flag::new("connect", Kind::Switch, "Ignored: consoles are already connected");
+const NAME: Arg = Arg::new("name", ArgumentKind::Cluster, "The context's name");
+const NEW_NAME: Arg = Arg::required("name", ArgumentKind::Text, "The name of the new context");
+const CONNECT: Flag =
+    Flag::new("connect", ArgumentKind::Switch, "Ignored: consoles are already connected");
 
 /// The flags of `add` and `copy`.
 const CREATE_FLAGS: &[Flag] = &[
-    Flag::new("description", Kind::Text, "A description"),
-    Flag::new("select", Kind::Switch, "Use it from now on"),
-    Flag::new("embed", Kind::Switch, "Ignored: there are no credentials to keep"),
+    Flag::new("description", ArgumentKind::Text, "A description"),
+    Flag::new("select", ArgumentKind::Switch, "Use it from now on"),
+    Flag::new("embed", ArgumentKind::Switch, "Ignored: there are no credentials to keep"),
 ];
 
 const fn command(name: &'static str, action: ContextAction, help: &'static str) -> Command {
@@ -68,17 +69,19 @@ const ADD: Command = command("add", ContextAction::Add, "Create or change a cont
 const COPY: Command =
     command("copy", ContextAction::Copy, "Create a context with the same settings")
         .aliases(&["cp"])
-        .args(&[Arg::required("source", Kind::Cluster, "The context to copy"), NEW_NAME])
+        .args(&[Arg::required("source", ArgumentKind::Cluster, "The context to copy"), NEW_NAME])
         .flag_groups(&[CREATE_FLAGS]);
 
 const LS: Command = command("ls", ContextAction::List, "List the contexts")
     .aliases(&["list", "l"])
-    .flag_groups(&[&[JSON, Flag::new("names", Kind::Switch, "Names only")]]);
+    .flag_groups(&[&[JSON, Flag::new("names", ArgumentKind::Switch, "Names only")]]);
 
 const RM: Command = command("rm", ContextAction::Remove, "Remove a context")
     .aliases(&["remove"])
     .args(&[Arg { required: true, ..NAME }])
-    .flag_groups(&[&[Flag::new("force", Kind::Switch, "Ignored: it never asks").short('f')]]);
+    .flag_groups(&[&[
+        Flag::new("force", ArgumentKind::Switch, "Ignored: it never asks").short('f')
+    ]]);
 
 const SELECT: Command = command("select", ContextAction::Select, "Use a context from now on")
     .aliases(&["switch", "set"])

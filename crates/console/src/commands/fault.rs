@@ -3,28 +3,31 @@
 //! The command of each fault is made from its entry in the table of faults.
 
 use windtunnel_engine::world::FAULTS;
-use windtunnel_engine::world::faults::Target;
+use windtunnel_engine::world::faults::FaultTarget;
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, Flag, Verb};
 
 const PROCESS: Arg =
-    Arg::required("process", Kind::End(&["leader"]), "A server, an app or a cluster");
-const SERVER: Arg = Arg::required("server", Kind::Member(&["leader"]), "A server or a cluster");
-const MACHINE: Arg = Arg::required("server", Kind::Machine, "A server or a cluster");
-const SINGLE_SERVER: Arg = Arg::required("server", Kind::Member(&[]), "A server");
-const APP: Arg = Arg::required("app", Kind::Client, "The app");
-const CLUSTER: Arg = Arg::required("cluster", Kind::Cluster, "The cluster");
+    Arg::required("process", ArgumentKind::End(&["leader"]), "A server, an app or a cluster");
+const SERVER: Arg =
+    Arg::required("server", ArgumentKind::Member(&["leader"]), "A server or a cluster");
+const MACHINE: Arg = Arg::required("server", ArgumentKind::Machine, "A server or a cluster");
+const SINGLE_SERVER: Arg = Arg::required("server", ArgumentKind::Member(&[]), "A server");
+const APP: Arg = Arg::required("app", ArgumentKind::Client, "The app");
+const CLUSTER: Arg = Arg::required("cluster", ArgumentKind::Cluster, "The cluster");
 const OF_STREAM: Arg =
-    Arg::new("stream", Kind::Stream, "Only for this stream, not for all in the cluster");
+    Arg::new("stream", ArgumentKind::Stream, "Only for this stream, not for all in the cluster");
 const LED_STREAM: Arg =
-    Arg::new("stream", Kind::LedStream, "After leader: STREAM or CLUSTER/STREAM");
-const ONE_END: Arg = Arg::required("a", Kind::End(&[]), "One end: a server, an app or a cluster");
-const OTHER_END: Arg = Arg::required("b", Kind::End(&[]), "The other end");
-const FROM: Arg = Arg::required("from", Kind::End(&[]), "From: a server, an app or a cluster");
-const TO: Arg = Arg::required("to", Kind::End(&[]), "To: a server, an app or a cluster");
-const SIDE: Arg = Arg::required("side", Kind::Side, "One side: comma-separated names");
-const OTHER_SIDE: Arg = Arg::required("other", Kind::Side, "The other side");
-const THIRD_SIDE: Arg = Arg::new("third", Kind::Side, "A third side");
+    Arg::new("stream", ArgumentKind::LedStream, "After leader: STREAM or CLUSTER/STREAM");
+const ONE_END: Arg =
+    Arg::required("a", ArgumentKind::End(&[]), "One end: a server, an app or a cluster");
+const OTHER_END: Arg = Arg::required("b", ArgumentKind::End(&[]), "The other end");
+const FROM: Arg =
+    Arg::required("from", ArgumentKind::End(&[]), "From: a server, an app or a cluster");
+const TO: Arg = Arg::required("to", ArgumentKind::End(&[]), "To: a server, an app or a cluster");
+const SIDE: Arg = Arg::required("side", ArgumentKind::Side, "One side: comma-separated names");
+const OTHER_SIDE: Arg = Arg::required("other", ArgumentKind::Side, "The other side");
+const THIRD_SIDE: Arg = Arg::new("third", ArgumentKind::Side, "A third side");
 const CLUSTER_NAME_HELP: &str = "A cluster's name means all its servers.";
 
 pub(super) const FAULT: Command =
@@ -66,15 +69,15 @@ const SUBS: &[Command; FAULT_COUNT + OTHER_COUNT] = &{
 /// Returns the arguments of the fault at this index of the table.
 const fn args(n: usize) -> &'static [Arg] {
     match FAULTS[n].target {
-        Target::Process => const { &[PROCESS, LED_STREAM] },
-        Target::Server => const { &[SERVER, LED_STREAM] },
-        Target::Machine => &MACHINE_ARGS[n],
-        Target::SingleServer => const { &[SINGLE_SERVER, OF_STREAM] },
-        Target::App => const { &[APP] },
-        Target::Cluster => const { &[CLUSTER, OF_STREAM] },
-        Target::Link => const { &[ONE_END, OTHER_END] },
-        Target::Direction => const { &[FROM, TO] },
-        Target::Sides => const { &[SIDE, OTHER_SIDE, THIRD_SIDE] },
+        FaultTarget::Process => const { &[PROCESS, LED_STREAM] },
+        FaultTarget::Server => const { &[SERVER, LED_STREAM] },
+        FaultTarget::Machine => &MACHINE_ARGS[n],
+        FaultTarget::SingleServer => const { &[SINGLE_SERVER, OF_STREAM] },
+        FaultTarget::App => const { &[APP] },
+        FaultTarget::Cluster => const { &[CLUSTER, OF_STREAM] },
+        FaultTarget::Link => const { &[ONE_END, OTHER_END] },
+        FaultTarget::Direction => const { &[FROM, TO] },
+        FaultTarget::Sides => const { &[SIDE, OTHER_SIDE, THIRD_SIDE] },
     }
 }
 
@@ -84,7 +87,7 @@ const MACHINE_ARGS: &[[Arg; 2]; FAULT_COUNT] = &{
     let mut n = 0;
     while n < FAULT_COUNT {
         if let Some(dial) = FAULTS[n].value_kind.levels() {
-            table[n][1] = Arg::required(dial.name, Kind::Duration, dial.help);
+            table[n][1] = Arg::required(dial.name, ArgumentKind::Duration, dial.help);
         }
         n += 1;
     }
@@ -104,11 +107,11 @@ const FLAG_GROUPS: &[[&[Flag]; 1]; FAULT_COUNT] = &{
 
 /// For each fault, its switch. A fault without one has an unused dummy here.
 const SWITCHES: &[[Flag; 1]; FAULT_COUNT] = &{
-    let mut table = [[Flag::new("", Kind::Switch, "")]; FAULT_COUNT];
+    let mut table = [[Flag::new("", ArgumentKind::Switch, "")]; FAULT_COUNT];
     let mut n = 0;
     while n < FAULT_COUNT {
         if let Some(switch) = FAULTS[n].value_kind.switch() {
-            table[n] = [Flag::new(switch.name, Kind::Switch, switch.help)];
+            table[n] = [Flag::new(switch.name, ArgumentKind::Switch, switch.help)];
         }
         n += 1;
     }
@@ -119,17 +122,17 @@ const LS: Command = Command::new("ls", "List all active faults").verb(Verb::Faul
 
 const RESTART: Command = Command::new("restart", "Restart a server or an app")
     .verb(Verb::Restart)
-    .args(&[Arg { kind: Kind::End(&[]), ..PROCESS }]);
+    .args(&[Arg { kind: ArgumentKind::End(&[]), ..PROCESS }]);
 
 const RESUME: Command = Command::new("resume", "Resume a paused server or app")
     .verb(Verb::Resume)
-    .args(&[Arg { kind: Kind::End(&[]), ..PROCESS }]);
+    .args(&[Arg { kind: ArgumentKind::End(&[]), ..PROCESS }]);
 
 const DARK: Command = Command::new("dark", "Kill all servers of a cluster at once")
     .more(&["Its apps keep running. 'app move' takes them to another region."])
     .verb(Verb::Dark)
     .args(&[CLUSTER])
-    .flag_groups(&[&[Flag::new("lose-disk", Kind::Switch, "Wipe its disk as well")]]);
+    .flag_groups(&[&[Flag::new("lose-disk", ArgumentKind::Switch, "Wipe its disk as well")]]);
 
 const HEAL: Command = Command::new("heal", "Heal a link, or everything with 'heal all'")
     .more(&[
@@ -139,8 +142,8 @@ const HEAL: Command = Command::new("heal", "Heal a link, or everything with 'hea
     ])
     .verb(Verb::Heal)
     .args(&[
-        Arg::required("a", Kind::End(&["all"]), "One end, or all"),
-        Arg::new("b", Kind::End(&[]), "The other end"),
+        Arg::required("a", ArgumentKind::End(&["all"]), "One end, or all"),
+        Arg::new("b", ArgumentKind::End(&[]), "The other end"),
     ]);
 
 const REMOVE: Command = Command::new("remove", "Remove an app").verb(Verb::RemoveApp).args(&[APP]);
@@ -153,14 +156,18 @@ pub(super) const LINK: Command =
         ])
         .verb(Verb::Link)
         .args(&[
-            Arg::required("a", Kind::End(&["ls"]), "One end, or ls"),
-            Arg::new("b", Kind::End(&[]), "The other end"),
+            Arg::required("a", ArgumentKind::End(&["ls"]), "One end, or ls"),
+            Arg::new("b", ArgumentKind::End(&[]), "The other end"),
         ])
         .flag_groups(&[&[
-            Flag::new("latency", Kind::Duration, "How long a packet takes"),
-            Flag::new("jitter", Kind::Duration, "The maximum random extra delay"),
-            Flag::new("loss", Kind::Percent, "The share of packets that are lost and resent"),
-            Flag::new("bandwidth", Kind::Bytes, "Bytes per second; 0: no limit"),
+            Flag::new("latency", ArgumentKind::Duration, "How long a packet takes"),
+            Flag::new("jitter", ArgumentKind::Duration, "The maximum random extra delay"),
+            Flag::new(
+                "loss",
+                ArgumentKind::Percent,
+                "The share of packets that are lost and resent",
+            ),
+            Flag::new("bandwidth", ArgumentKind::Bytes, "Bytes per second; 0: no limit"),
         ]])
         .console_only();
 
@@ -170,7 +177,7 @@ pub(super) const UNTIL: Command = Command::new("until", "Run until something hap
         "'until stream us-east/ORDERS leader != none', 'until app worker-1 finished >= 3'.",
     ])
     .verb(Verb::Until)
-    .args(&[Arg::required("condition", Kind::Condition, "The condition")])
+    .args(&[Arg::required("condition", ArgumentKind::Condition, "The condition")])
     .console_only();
 
 pub(super) const TOPOLOGY: Command =
@@ -178,5 +185,5 @@ pub(super) const TOPOLOGY: Command =
         .more(&["To add more, see 'help region'."])
         .aliases(&["topo"])
         .verb(Verb::Topology)
-        .args(&[Arg::new("what", Kind::OneOf(&["ls", "show"]), "ls: tables; show: JSON")])
+        .args(&[Arg::new("what", ArgumentKind::OneOf(&["ls", "show"]), "ls: tables; show: JSON")])
         .console_only();

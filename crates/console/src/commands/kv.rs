@@ -2,7 +2,7 @@
 
 use crate::handlers::kv::{bucket, key, read};
 
-use super::{Arg, Command, FORCE, Flag, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, FORCE, Flag, Verb};
 
 pub(super) const KV: Command = Command::new("kv", "Work with key-value buckets")
     .more(&[
@@ -13,34 +13,40 @@ pub(super) const KV: Command = Command::new("kv", "Work with key-value buckets")
         ADD, EDIT, PUT, GET, CREATE, UPDATE, DEL, PURGE, HISTORY, REVERT, INFO, WATCH, LS, COMPACT,
     ]);
 
-const BUCKET: Arg = Arg::required("bucket", Kind::Bucket, "The bucket");
-const OPTIONAL_BUCKET: Arg = Arg::new("bucket", Kind::Bucket, "The bucket");
-const KEY: Arg = Arg::required("key", Kind::Key, "The key");
-const VALUE: Arg = Arg::new("value", Kind::Text, "The value");
-const TTL: Flag = Flag::new("ttl", Kind::Duration, "How long the value lives");
+const BUCKET: Arg = Arg::required("bucket", ArgumentKind::Bucket, "The bucket");
+const OPTIONAL_BUCKET: Arg = Arg::new("bucket", ArgumentKind::Bucket, "The bucket");
+const KEY: Arg = Arg::required("key", ArgumentKind::Key, "The key");
+const VALUE: Arg = Arg::new("value", ArgumentKind::Text, "The value");
+const TTL: Flag = Flag::new("ttl", ArgumentKind::Duration, "How long the value lives");
 
-const SOURCE: Flag = Flag::new("source", Kind::Bucket, "Copy the values of this bucket").many();
+const SOURCE: Flag =
+    Flag::new("source", ArgumentKind::Bucket, "Copy the values of this bucket").many();
 
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("history", Kind::Number, "How many values to keep per key, 1 to 64").default("1"),
-    Flag::new("ttl", Kind::Duration, "How long values live"),
+    Flag::new("history", ArgumentKind::Number, "How many values to keep per key, 1 to 64")
+        .default("1"),
+    Flag::new("ttl", ArgumentKind::Duration, "How long values live"),
     Flag::new(
         "marker-ttl",
-        Kind::Duration,
+        ArgumentKind::Duration,
         "How long markers of expired values are kept; enables a TTL per key",
     ),
-    Flag::new("replicas", Kind::Number, "The number of replicas").default("1"),
-    Flag::new("max-value-size", Kind::Bytes, "The maximum size of a value"),
-    Flag::new("max-bucket-size", Kind::Bytes, "The maximum size of the bucket"),
-    Flag::new("description", Kind::Text, "A description"),
-    Flag::new("tags", Kind::Text, "Place it on servers with this tag").many(),
-    Flag::new("cluster", Kind::Text, "Place it in this cluster"),
-    Flag::new("compress", Kind::Negatable, "Compress it"),
-    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
-    Flag::new("republish-source", Kind::Pattern, "Republish stored values with matching subjects"),
-    Flag::new("republish-destination", Kind::Text, "The subject to republish to"),
-    Flag::new("republish-headers", Kind::Switch, "Republish only the headers"),
+    Flag::new("replicas", ArgumentKind::Number, "The number of replicas").default("1"),
+    Flag::new("max-value-size", ArgumentKind::Bytes, "The maximum size of a value"),
+    Flag::new("max-bucket-size", ArgumentKind::Bytes, "The maximum size of the bucket"),
+    Flag::new("description", ArgumentKind::Text, "A description"),
+    Flag::new("tags", ArgumentKind::Text, "Place it on servers with this tag").many(),
+    Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
+    Flag::new("compress", ArgumentKind::Negatable, "Compress it"),
+    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
+    Flag::new(
+        "republish-source",
+        ArgumentKind::Pattern,
+        "Republish stored values with matching subjects",
+    ),
+    Flag::new("republish-destination", ArgumentKind::Text, "The subject to republish to"),
+    Flag::new("republish-headers", ArgumentKind::Switch, "Republish only the headers"),
 ];
 
 const ADD: Command = Command::new("add", "Create a bucket")
@@ -52,11 +58,11 @@ const ADD: Command = Command::new("add", "Create a bucket")
         &[
             Flag::new(
                 "storage",
-                Kind::OneOf(&["file", "f", "memory", "m"]),
+                ArgumentKind::OneOf(&["file", "f", "memory", "m"]),
                 "Where its values are kept",
             ),
-            Flag::new("mirror", Kind::Bucket, "Mirror this bucket"),
-            Flag::new("mirror-domain", Kind::Token, "The JetStream domain of that bucket"),
+            Flag::new("mirror", ArgumentKind::Bucket, "Mirror this bucket"),
+            Flag::new("mirror-domain", ArgumentKind::Token, "The JetStream domain of that bucket"),
             SOURCE,
         ],
     ]);
@@ -64,7 +70,10 @@ const ADD: Command = Command::new("add", "Create a bucket")
 const EDIT: Command = Command::new("edit", "Change the configuration of a bucket")
     .handler(bucket::edit)
     .args(&[BUCKET])
-    .flag_groups(&[CONFIG, &[SOURCE, Flag::new("no-mirror", Kind::Switch, "Stop mirroring")]]);
+    .flag_groups(&[
+        CONFIG,
+        &[SOURCE, Flag::new("no-mirror", ArgumentKind::Switch, "Stop mirroring")],
+    ]);
 
 const PUT: Command = Command::new("put", "Set a key to a value")
     .verb(Verb::KvPut)
@@ -76,8 +85,8 @@ const GET: Command = Command::new("get", "Show the value of a key")
     .handler(read::get)
     .args(&[BUCKET, KEY])
     .flag_groups(&[&[
-        Flag::new("revision", Kind::Number, "The value it had at this revision"),
-        Flag::new("raw", Kind::Switch, "Print the value and nothing else"),
+        Flag::new("revision", ArgumentKind::Number, "The value it had at this revision"),
+        Flag::new("raw", ArgumentKind::Switch, "Print the value and nothing else"),
     ]]);
 
 const CREATE: Command = Command::new("create", "Set a key only if it has no value yet")
@@ -92,10 +101,10 @@ const UPDATE: Command =
         .args(&[
             BUCKET,
             KEY,
-            Arg::required("value", Kind::Text, "The value"),
+            Arg::required("value", ArgumentKind::Text, "The value"),
             Arg::required(
                 "revision",
-                Kind::Number,
+                ArgumentKind::Number,
                 "The revision that the key must currently have",
             ),
         ]);
@@ -104,7 +113,10 @@ const DEL: Command = Command::new("del", "Delete a key, or a bucket")
     .more(&["A deleted key keeps its history; see purge."])
     .aliases(&["rm"])
     .handler(key::del)
-    .args(&[BUCKET, Arg::new("key", Kind::Key, "The key. Without it, the whole bucket is deleted")])
+    .args(&[
+        BUCKET,
+        Arg::new("key", ArgumentKind::Key, "The key. Without it, the whole bucket is deleted"),
+    ])
     .flag_groups(&[&[FORCE]]);
 
 const PURGE: Command = Command::new("purge", "Delete a key and its history")
@@ -118,7 +130,11 @@ const HISTORY: Command = Command::new("history", "Show all stored values of a ke
 
 const REVERT: Command = Command::new("revert", "Set a key to an earlier value")
     .handler(key::revert)
-    .args(&[BUCKET, KEY, Arg::required("revision", Kind::Number, "The revision to go back to")])
+    .args(&[
+        BUCKET,
+        KEY,
+        Arg::required("revision", ArgumentKind::Number, "The revision to go back to"),
+    ])
     .flag_groups(&[&[FORCE]]);
 
 const INFO: Command = Command::new("info", "Show a bucket's settings and state")
@@ -128,22 +144,28 @@ const INFO: Command = Command::new("info", "Show a bucket's settings and state")
 
 const WATCH: Command = Command::new("watch", "Show the values of keys as they change")
     .handler(read::watch)
-    .args(&[BUCKET, Arg::new("key", Kind::Key, "The key, or a pattern. Without it, all keys")])
+    .args(&[
+        BUCKET,
+        Arg::new("key", ArgumentKind::Key, "The key, or a pattern. Without it, all keys"),
+    ])
     .flag_groups(&[&[
-        Flag::new("history", Kind::Switch, "Start with all stored values"),
-        Flag::new("deletes", Kind::Negatable, "Show deletions").default("true"),
-        Flag::new("updates", Kind::Switch, "Show only new changes"),
-        Flag::new("revision", Kind::Number, "Start at this revision"),
+        Flag::new("history", ArgumentKind::Switch, "Start with all stored values"),
+        Flag::new("deletes", ArgumentKind::Negatable, "Show deletions").default("true"),
+        Flag::new("updates", ArgumentKind::Switch, "Show only new changes"),
+        Flag::new("revision", ArgumentKind::Number, "Start at this revision"),
     ]]);
 
 const LS: Command = Command::new("ls", "List the buckets, or the keys of one")
     .aliases(&["list"])
     .handler(bucket::ls)
-    .args(&[OPTIONAL_BUCKET, Arg::new("key", Kind::Key, "The keys that match this pattern")])
+    .args(&[
+        OPTIONAL_BUCKET,
+        Arg::new("key", ArgumentKind::Key, "The keys that match this pattern"),
+    ])
     .flag_groups(&[&[
-        Flag::new("names", Kind::Switch, "Print the names of the buckets only").short('n'),
-        Flag::new("verbose", Kind::Switch, "Show details for each key").short('v'),
-        Flag::new("display-value", Kind::Switch, "Show the values, too"),
+        Flag::new("names", ArgumentKind::Switch, "Print the names of the buckets only").short('n'),
+        Flag::new("verbose", ArgumentKind::Switch, "Show details for each key").short('v'),
+        Flag::new("display-value", ArgumentKind::Switch, "Show the values, too"),
     ]]);
 
 const COMPACT: Command = Command::new("compact", "Remove the history of deleted keys")

@@ -56,7 +56,7 @@ pub struct Arg {
     /// Its name in the help and in errors.
     pub name: &'static str,
     /// The kind of its value.
-    pub kind: Kind,
+    pub kind: ArgumentKind,
     /// True if the parser rejects a line without it.
     pub required: bool,
     /// Its help, in one line.
@@ -71,7 +71,7 @@ pub struct Flag {
     /// Its short form, one letter.
     pub short: Option<char>,
     /// The kind of its value.
-    pub kind: Kind,
+    pub kind: ArgumentKind,
     /// Its default as the help and forms show it; empty if there is none. The parser does not fill it in.
     pub default: &'static str,
     /// True if it may be repeated.
@@ -82,7 +82,7 @@ pub struct Flag {
 
 /// The kind of value of an argument or a flag. It decides how a value is checked and completed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum ArgumentKind {
     /// A flag without a value, which is on if it is given.
     Switch,
     /// A flag without a value, which `--no-` in front of its name turns off.
@@ -184,28 +184,32 @@ pub static NATS: Command = Command::new("nats", "The NATS command line")
         app::ANSWER,
     ]);
 
-const JSON: Flag = Flag::new("json", Kind::Switch, "Print JSON").short('j');
-const FORCE: Flag = Flag::new("force", Kind::Switch, "Do not ask for confirmation").short('f');
-const NO_SELECT: Flag =
-    Flag::new("no-select", Kind::Switch, "Ignored: a list is offered only if the name is missing");
+const JSON: Flag = Flag::new("json", ArgumentKind::Switch, "Print JSON").short('j');
+const FORCE: Flag =
+    Flag::new("force", ArgumentKind::Switch, "Do not ask for confirmation").short('f');
+const NO_SELECT: Flag = Flag::new(
+    "no-select",
+    ArgumentKind::Switch,
+    "Ignored: a list is offered only if the name is missing",
+);
 
 /// The flags of every command.
 const GLOBAL: &[Flag] = &[
-    Flag::new("as", Kind::Client, "The client that runs the command"),
+    Flag::new("as", ArgumentKind::Client, "The client that runs the command"),
     Flag::new(
         "server",
-        Kind::Cluster,
+        ArgumentKind::Cluster,
         "The region to connect to; any other address means the current region",
     )
     .short('s'),
-    Flag::new("context", Kind::Cluster, "The context to use; each region is one"),
-    Flag::new("no-context", Kind::Switch, "Do not use the selected context's domain"),
-    Flag::new("js-domain", Kind::Token, "The JetStream domain to talk to"),
-    Flag::new("domain", Kind::Token, "The same as --js-domain"),
-    Flag::new("js-api-prefix", Kind::Text, "The domain as a prefix: $JS.DOMAIN.API"),
-    Flag::new("trace", Kind::Switch, "Print the API requests about streams and consumers"),
-    Flag::new("timeout", Kind::Duration, "How long to wait for an answer").default("5s"),
-    Flag::new("help", Kind::Switch, "Show the help of a command").short('h'),
+    Flag::new("context", ArgumentKind::Cluster, "The context to use; each region is one"),
+    Flag::new("no-context", ArgumentKind::Switch, "Do not use the selected context's domain"),
+    Flag::new("js-domain", ArgumentKind::Token, "The JetStream domain to talk to"),
+    Flag::new("domain", ArgumentKind::Token, "The same as --js-domain"),
+    Flag::new("js-api-prefix", ArgumentKind::Text, "The domain as a prefix: $JS.DOMAIN.API"),
+    Flag::new("trace", ArgumentKind::Switch, "Print the API requests about streams and consumers"),
+    Flag::new("timeout", ArgumentKind::Duration, "How long to wait for an answer").default("5s"),
+    Flag::new("help", ArgumentKind::Switch, "Show the help of a command").short('h'),
 ];
 
 impl Command {
@@ -268,11 +272,11 @@ impl Command {
 }
 
 impl Arg {
-    const fn new(name: &'static str, kind: Kind, help: &'static str) -> Self {
+    const fn new(name: &'static str, kind: ArgumentKind, help: &'static str) -> Self {
         Self { name, kind, required: false, help }
     }
 
-    const fn required(name: &'static str, kind: Kind, help: &'static str) -> Self {
+    const fn required(name: &'static str, kind: ArgumentKind, help: &'static str) -> Self {
         Self { required: true, ..Self::new(name, kind, help) }
     }
 
@@ -284,24 +288,28 @@ impl Arg {
 
 /// The parts of an origin: a form has a field for each.
 const ORIGIN: &[Flag] = &[
-    Flag::new("stream", Kind::Stream, "The stream to copy"),
+    Flag::new("stream", ArgumentKind::Stream, "The stream to copy"),
     Flag::new(
         "domain",
-        Kind::Token,
+        ArgumentKind::Token,
         "The JetStream domain of that stream, if it is in another domain",
     ),
-    Flag::new("filter", Kind::Pattern, "Only messages on these subjects"),
-    Flag::new("transform", Kind::Text, "The new subject of the copied messages, such as eu.>"),
+    Flag::new("filter", ArgumentKind::Pattern, "Only messages on these subjects"),
+    Flag::new(
+        "transform",
+        ArgumentKind::Text,
+        "The new subject of the copied messages, such as eu.>",
+    ),
 ];
 
 /// The JetStream headers that get a field of their own in a form.
 const HEADERS: &[Flag] = &[Flag::new(
     "Nats-Msg-Id",
-    Kind::Text,
+    ArgumentKind::Text,
     "The message's ID: a stream ignores duplicates with the same ID",
 )];
 
-impl Kind {
+impl ArgumentKind {
     /// Returns the parts of a value that consists of several.
     pub(crate) const fn parts(self) -> &'static [Flag] {
         match self {
@@ -313,7 +321,7 @@ impl Kind {
 }
 
 impl Flag {
-    const fn new(name: &'static str, kind: Kind, help: &'static str) -> Self {
+    const fn new(name: &'static str, kind: ArgumentKind, help: &'static str) -> Self {
         Self { name, short: None, kind, default: "", many: false, help }
     }
 
@@ -331,7 +339,7 @@ impl Flag {
 
     /// Returns whether it takes no value.
     pub(crate) const fn is_switch(&self) -> bool {
-        matches!(self.kind, Kind::Switch | Kind::Negatable)
+        matches!(self.kind, ArgumentKind::Switch | ArgumentKind::Negatable)
     }
 }
 

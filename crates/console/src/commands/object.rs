@@ -2,7 +2,7 @@
 
 use crate::handlers::object::{bucket, change, list, transfer};
 
-use super::{Arg, Command, FORCE, Flag, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, FORCE, Flag, Verb};
 
 pub(super) const OBJECT: Command = Command::new("object", "Work with object stores")
     .more(&[
@@ -12,37 +12,43 @@ pub(super) const OBJECT: Command = Command::new("object", "Work with object stor
     .aliases(&["obj"])
     .subs(&[ADD, EDIT, PUT, GET, DEL, INFO, LS, SEAL, WATCH, META, RENAME, LINK]);
 
-const BUCKET: Arg = Arg::required("bucket", Kind::Store, "The bucket");
+const BUCKET: Arg = Arg::required("bucket", ArgumentKind::Store, "The bucket");
 const OPTIONAL_BUCKET: Arg = Arg { required: false, ..BUCKET };
-const OBJECT_NAME: Arg = Arg::required("file", Kind::Object, "The object");
+const OBJECT_NAME: Arg = Arg::required("file", ArgumentKind::Object, "The object");
 const OPTIONAL_NAME: Arg = Arg { required: false, ..OBJECT_NAME };
 const PROGRESS: Flag =
-    Flag::new("progress", Kind::Negatable, "Ignored: the page shows the progress").default("true");
+    Flag::new("progress", ArgumentKind::Negatable, "Ignored: the page shows the progress")
+        .default("true");
 
-const DESCRIPTION: Flag = Flag::new("description", Kind::Text, "A description");
-const HEADER: Flag = Flag::new("header", Kind::Header, "A header, as name:value").short('H').many();
+const DESCRIPTION: Flag = Flag::new("description", ArgumentKind::Text, "A description");
+const HEADER: Flag =
+    Flag::new("header", ArgumentKind::Header, "A header, as name:value").short('H').many();
 /// The note on commands that Go's client can do but the real CLI cannot.
 const GO_ONLY_HELP: &str =
     "The real CLI has no such command. It does the same as this Go client call:";
 
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("ttl", Kind::Duration, "How long objects are kept"),
-    Flag::new("replicas", Kind::Number, "The number of replicas").default("1"),
-    Flag::new("max-bucket-size", Kind::Bytes, "The maximum size; -1: no limit"),
-    Flag::new("description", Kind::Text, "A description"),
-    Flag::new("tags", Kind::Text, "Place it on servers with this tag").many(),
-    Flag::new("cluster", Kind::Text, "Place it in this cluster"),
-    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
-    Flag::new("compress", Kind::Negatable, "Compress its file"),
+    Flag::new("ttl", ArgumentKind::Duration, "How long objects are kept"),
+    Flag::new("replicas", ArgumentKind::Number, "The number of replicas").default("1"),
+    Flag::new("max-bucket-size", ArgumentKind::Bytes, "The maximum size; -1: no limit"),
+    Flag::new("description", ArgumentKind::Text, "A description"),
+    Flag::new("tags", ArgumentKind::Text, "Place it on servers with this tag").many(),
+    Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
+    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
+    Flag::new("compress", ArgumentKind::Negatable, "Compress its file"),
 ];
 
 const ADD: Command = Command::new("add", "Create an object store")
     .handler(bucket::add)
-    .args(&[Arg::required("bucket", Kind::Text, "The bucket")])
+    .args(&[Arg::required("bucket", ArgumentKind::Text, "The bucket")])
     .flag_groups(&[
         CONFIG,
-        &[Flag::new("storage", Kind::OneOf(&["file", "f", "memory", "m"]), "Where it is kept")],
+        &[Flag::new(
+            "storage",
+            ArgumentKind::OneOf(&["file", "f", "memory", "m"]),
+            "Where it is kept",
+        )],
     ]);
 
 const EDIT: Command = Command::new("edit", "Change the configuration of an object store")
@@ -50,9 +56,12 @@ const EDIT: Command = Command::new("edit", "Change the configuration of an objec
     .args(&[BUCKET])
     .flag_groups(&[CONFIG]);
 
-const OBJECT_METADATA: Flag =
-    Flag::new("metadata", Kind::Pair, "Metadata, as name=value (the real CLI has no such flag)")
-        .many();
+const OBJECT_METADATA: Flag = Flag::new(
+    "metadata",
+    ArgumentKind::Pair,
+    "Metadata, as name=value (the real CLI has no such flag)",
+)
+.many();
 
 const PUT: Command = Command::new("put", "Put an object")
     .more(&[
@@ -65,24 +74,24 @@ const PUT: Command = Command::new("put", "Put an object")
         BUCKET,
         Arg::new(
             "file",
-            Kind::File,
+            ArgumentKind::File,
             "The name of a file. If the console does not have the file, it asks for it",
         ),
     ])
     .flag_groups(&[&[
-        Flag::new("name", Kind::Text, "The name of the object, if it is not the file's"),
+        Flag::new("name", ArgumentKind::Text, "The name of the object, if it is not the file's"),
         DESCRIPTION,
         HEADER,
-        Flag::new("chunk-size", Kind::Bytes, "The size of its chunks").default("128KiB"),
+        Flag::new("chunk-size", ArgumentKind::Bytes, "The size of its chunks").default("128KiB"),
         PROGRESS,
         FORCE,
-        Flag::new("text", Kind::Text, "Use this text as content"),
+        Flag::new("text", ArgumentKind::Text, "Use this text as content"),
         Flag::new(
             "size",
-            Kind::Bytes,
+            ArgumentKind::Bytes,
             "This many random bytes, not a file (the real CLI has no such flag)",
         ),
-        Flag::new("seed", Kind::Number, "Choose different random bytes").default("0"),
+        Flag::new("seed", ArgumentKind::Number, "Choose different random bytes").default("0"),
         OBJECT_METADATA,
     ]]);
 
@@ -91,7 +100,7 @@ const GET: Command = Command::new("get", "Get an object and check its digest")
     .handler(transfer::get)
     .args(&[BUCKET, OBJECT_NAME])
     .flag_groups(&[&[
-        Flag::new("output", Kind::Text, "The name of the file").short('O'),
+        Flag::new("output", ArgumentKind::Text, "The name of the file").short('O'),
         PROGRESS,
         FORCE,
     ]]);
@@ -110,7 +119,7 @@ const INFO: Command = Command::new("info", "Show a bucket or an object")
 const LS: Command = Command::new("ls", "List the buckets, or the objects of one")
     .handler(list::ls)
     .args(&[OPTIONAL_BUCKET])
-    .flag_groups(&[&[Flag::new("names", Kind::Switch, "Names only").short('n')]]);
+    .flag_groups(&[&[Flag::new("names", ArgumentKind::Switch, "Names only").short('n')]]);
 
 const SEAL: Command = Command::new("seal", "Make a bucket read-only, forever")
     .handler(bucket::seal)
@@ -133,14 +142,18 @@ const RENAME: Command = Command::new("rename", "Rename an object")
         "store.UpdateMeta(…) with another name. Links to the old name stop working.",
     ])
     .handler(change::rename)
-    .args(&[BUCKET, OBJECT_NAME, Arg::required("name", Kind::Text, "Its new name")]);
+    .args(&[BUCKET, OBJECT_NAME, Arg::required("name", ArgumentKind::Text, "Its new name")]);
 
 const LINK: Command = Command::new("link", "Create a link to another object or bucket")
     .more(&[GO_ONLY_HELP, "store.AddLink(…) or store.AddBucketLink(…)."])
     .handler(change::link)
     .args(&[
         BUCKET,
-        Arg::required("name", Kind::Text, "The name of the link"),
-        Arg::required("to", Kind::Store, "The bucket it points to"),
-        Arg::new("object", Kind::Text, "The object it points to. Without it, the whole bucket"),
+        Arg::required("name", ArgumentKind::Text, "The name of the link"),
+        Arg::required("to", ArgumentKind::Store, "The bucket it points to"),
+        Arg::new(
+            "object",
+            ArgumentKind::Text,
+            "The object it points to. Without it, the whole bucket",
+        ),
     ]);

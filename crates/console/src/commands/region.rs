@@ -1,7 +1,7 @@
 //! The commands that add regions, servers and links to a running world. The real CLI lacks them, because
 //! operators edit configuration files for that.
 
-use super::{Arg, Command, Flag, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, Flag, Verb};
 
 pub(super) const REGION: Command = Command::new(
     "region",
@@ -16,10 +16,10 @@ pub(super) const REGION: Command = Command::new(
 
 /// The flag that confirms a loss of data.
 pub(super) const FORCE: Flag =
-    Flag::new("force", Kind::Switch, "Do it even if stored messages are lost").short('f');
+    Flag::new("force", ArgumentKind::Switch, "Do it even if stored messages are lost").short('f');
 
 const LATENCY: Flag =
-    Flag::new("latency", Kind::Duration, "How long a packet takes between the regions")
+    Flag::new("latency", ArgumentKind::Duration, "How long a packet takes between the regions")
         .default("40ms");
 
 /// The difference between the two kinds of links.
@@ -31,12 +31,12 @@ const LINK_KIND_HELP: &str = "Leaf link or gateway";
 const ADD: Command = Command::new("add", "Add a region")
     .more(&[LEAF_OR_GATEWAY, "It has a console of its own: 'cli-NAME> nats stream ls'."])
     .verb(Verb::AddRegion)
-    .args(&[Arg::required("name", Kind::Text, "Its name")])
+    .args(&[Arg::required("name", ArgumentKind::Text, "Its name")])
     .flag_groups(&[&[
-        Flag::new("servers", Kind::Number, "The number of servers, 1 to 5").default("3"),
-        Flag::new("link", Kind::OneOf(&["leaf", "gateway", "none"]), LINK_KIND_HELP)
+        Flag::new("servers", ArgumentKind::Number, "The number of servers, 1 to 5").default("3"),
+        Flag::new("link", ArgumentKind::OneOf(&["leaf", "gateway", "none"]), LINK_KIND_HELP)
             .default("leaf"),
-        Flag::new("to", Kind::Cluster, "The region to link to (default: the first)"),
+        Flag::new("to", ArgumentKind::Cluster, "The region to link to (default: the first)"),
         LATENCY,
         FORCE,
     ]]);
@@ -44,7 +44,7 @@ const ADD: Command = Command::new("add", "Add a region")
 const ADD_SERVER: Command = Command::new("add-server", "Add a server to a region")
     .more(&["Existing streams stay on their current servers."])
     .verb(Verb::AddServer)
-    .args(&[Arg::required("region", Kind::Cluster, "The region whose cluster it joins")])
+    .args(&[Arg::required("region", ArgumentKind::Cluster, "The region whose cluster it joins")])
     .flag_groups(&[&[FORCE]]);
 
 const LINK: Command = Command::new("link", "Link two regions")
@@ -52,13 +52,14 @@ const LINK: Command = Command::new("link", "Link two regions")
     .args(&[
         Arg::required(
             "from",
-            Kind::Cluster,
+            ArgumentKind::Cluster,
             "The region whose servers open the connections: the leaf",
         ),
-        Arg::required("to", Kind::Cluster, "The region that they connect to: the hub"),
+        Arg::required("to", ArgumentKind::Cluster, "The region that they connect to: the hub"),
     ])
     .flag_groups(&[&[
-        Flag::new("link", Kind::OneOf(&["leaf", "gateway"]), LINK_KIND_HELP).default("leaf"),
+        Flag::new("link", ArgumentKind::OneOf(&["leaf", "gateway"]), LINK_KIND_HELP)
+            .default("leaf"),
         LATENCY,
     ]]);
 
@@ -69,11 +70,11 @@ const DENY: Command = Command::new("deny", "Set the subjects that a leaf link do
     ])
     .verb(Verb::Deny)
     .args(&[
-        Arg::required("a", Kind::Cluster, "The region at one end"),
-        Arg::required("b", Kind::Cluster, "The region at the other end"),
+        Arg::required("a", ArgumentKind::Cluster, "The region at one end"),
+        Arg::required("b", ArgumentKind::Cluster, "The region at the other end"),
         Arg::new(
             "subjects",
-            Kind::Pattern,
+            ArgumentKind::Pattern,
             "Subjects, separated by commas. If you give none, the link carries all subjects",
         ),
     ]);

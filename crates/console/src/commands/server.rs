@@ -3,7 +3,7 @@
 use crate::handlers::mapping;
 
 use super::region::FORCE;
-use super::{Arg, Command, Flag, JSON, Kind, Verb};
+use super::{Arg, ArgumentKind, Command, Flag, JSON, Verb};
 
 pub(super) const SERVER: Command = Command::new("server", "Show the servers")
     .more(&[
@@ -18,13 +18,17 @@ pub(super) const SERVER: Command = Command::new("server", "Show the servers")
 const LS: Command = Command::new("ls", "List the servers")
     .aliases(&["list"])
     .verb(Verb::ServerLs)
-    .args(&[Arg::new("expect", Kind::Number, "Ignored: all servers are known")])
+    .args(&[Arg::new("expect", ArgumentKind::Number, "Ignored: all servers are known")])
     .flag_groups(&[&[JSON]]);
 
-const INFO: Command =
-    Command::new("info", "Show one server").aliases(&["i"]).verb(Verb::ServerInfo).args(&[
-        Arg::new("server", Kind::Server, "The server's name; without it, the client's server"),
-    ]);
+const INFO: Command = Command::new("info", "Show one server")
+    .aliases(&["i"])
+    .verb(Verb::ServerInfo)
+    .args(&[Arg::new(
+        "server",
+        ArgumentKind::Server,
+        "The server's name; without it, the client's server",
+    )]);
 
 const CLUSTER: Command = Command::new("cluster", "Manage the meta group")
     .aliases(&["r", "raft"])
@@ -35,11 +39,15 @@ const STEP_DOWN: Command =
         .aliases(&["stepdown", "sd", "elect", "down", "d"])
         .verb(Verb::MetaStepDown)
         .flag_groups(&[&[
-            Flag::new("cluster", Kind::Cluster, "The cluster of the next leader"),
-            Flag::new("tags", Kind::Text, "A tag of the next leader").many(),
-            Flag::new("host", Kind::Server, "The next leader"),
-            Flag::new("force", Kind::Switch, "Ignored: without a leader, no server can step down")
-                .short('f'),
+            Flag::new("cluster", ArgumentKind::Cluster, "The cluster of the next leader"),
+            Flag::new("tags", ArgumentKind::Text, "A tag of the next leader").many(),
+            Flag::new("host", ArgumentKind::Server, "The next leader"),
+            Flag::new(
+                "force",
+                ArgumentKind::Switch,
+                "Ignored: without a leader, no server can step down",
+            )
+            .short('f'),
         ]]);
 
 const MAPPINGS: Command =
@@ -47,13 +55,17 @@ const MAPPINGS: Command =
         .aliases(&["mapping"])
         .handler(mapping::mappings)
         .args(&[
-            Arg::required("source", Kind::Pattern, "The subjects to rewrite, such as orders.*"),
+            Arg::required(
+                "source",
+                ArgumentKind::Pattern,
+                "The subjects to rewrite, such as orders.*",
+            ),
             Arg::required(
                 "dest",
-                Kind::Text,
+                ArgumentKind::Text,
                 "What they are rewritten to, such as eu.{{wildcard(1)}}",
             ),
-            Arg::required("subject", Kind::Subject, "The subject to try"),
+            Arg::required("subject", ArgumentKind::Subject, "The subject to try"),
         ]);
 
 const PEER_REMOVE: Command =
@@ -61,21 +73,21 @@ const PEER_REMOVE: Command =
         .more(&["This requires a meta leader. The real command can also remove a running server."])
         .aliases(&["rm", "pr"])
         .verb(Verb::Retire)
-        .args(&[Arg::required("server", Kind::Member(&[]), "The server")])
+        .args(&[Arg::required("server", ArgumentKind::Member(&[]), "The server")])
         .flag_groups(&[&[FORCE]]);
 
 const REPORT: Command = Command::new("report", "Compare the servers")
     .aliases(&["rep"])
     .subs(&[JETSTREAM, CONNECTIONS])
-    .flag_groups(&[&[Flag::new("reverse", Kind::Switch, "Reverse the order").short('R')]]);
+    .flag_groups(&[&[Flag::new("reverse", ArgumentKind::Switch, "Reverse the order").short('R')]]);
 
 /// The flags that select servers.
 const SERVER_FILTERS: &[Flag] = &[
-    Flag::new("host", Kind::Server, "Only this server"),
-    Flag::new("cluster", Kind::Text, "Only servers in this cluster"),
+    Flag::new("host", ArgumentKind::Server, "Only this server"),
+    Flag::new("cluster", ArgumentKind::Text, "Only servers in this cluster"),
 ];
 
-const LIMIT: Arg = Arg::new("limit", Kind::Number, "Ignored: all servers are known");
+const LIMIT: Arg = Arg::new("limit", ArgumentKind::Number, "Ignored: all servers are known");
 
 const JETSTREAM: Command =
     Command::new("jetstream", "Compare the servers' storage, and show the meta group")
@@ -87,7 +99,7 @@ const JETSTREAM: Command =
             &[
                 Flag::new(
                     "sort",
-                    Kind::OneOf(&[
+                    ArgumentKind::OneOf(&[
                         "name",
                         "cluster",
                         "streams",
@@ -102,7 +114,11 @@ const JETSTREAM: Command =
                     "Sort by",
                 )
                 .default("cluster"),
-                Flag::new("compact", Kind::Negatable, "Ignored: names are always shown in full"),
+                Flag::new(
+                    "compact",
+                    ArgumentKind::Negatable,
+                    "Ignored: names are always shown in full",
+                ),
             ],
         ]);
 
@@ -113,7 +129,7 @@ const CONNECTIONS: Command = Command::new("connections", "List client connection
     .flag_groups(&[
         SERVER_FILTERS,
         &[
-            Flag::new("sort", Kind::OneOf(&["subs", "cid"]), "Sort by").default("subs"),
-            Flag::new("top", Kind::Number, "Show at most this many").default("1000"),
+            Flag::new("sort", ArgumentKind::OneOf(&["subs", "cid"]), "Sort by").default("subs"),
+            Flag::new("top", ArgumentKind::Number, "Show at most this many").default("1000"),
         ],
     ]);

@@ -4,7 +4,7 @@ use crate::handlers::{
     cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
 
-use super::{Arg, Command, FORCE, Flag, JSON, Kind, NO_SELECT, Verb};
+use super::{Arg, ArgumentKind, Command, FORCE, Flag, JSON, NO_SELECT, Verb};
 
 pub(super) const STREAM: Command = Command::new("stream", "Work with streams")
     .aliases(&["str", "st", "ms", "s"])
@@ -14,111 +14,135 @@ pub(super) const STREAM: Command = Command::new("stream", "Work with streams")
     ])
     .flag_groups(&[&[ALL]]);
 
-const NAME: Arg = Arg::new("stream", Kind::Stream, "The stream's name");
+const NAME: Arg = Arg::new("stream", ArgumentKind::Stream, "The stream's name");
 /// Accepted and ignored: the real CLI needs this flag to list the streams of buckets.
 pub(super) const ALL: Flag =
-    Flag::new("all", Kind::Switch, "Ignored: all streams are always shown").short('a');
+    Flag::new("all", ArgumentKind::Switch, "Ignored: all streams are always shown").short('a');
 pub(super) const CONFIG_FILE: Flag =
-    Flag::new("config", Kind::File, "A JSON file with the stream's configuration or info");
+    Flag::new("config", ArgumentKind::File, "A JSON file with the stream's configuration or info");
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
     Flag::new(
         "subjects",
-        Kind::Subjects,
+        ArgumentKind::Subjects,
         "The subjects that the stream stores, separated by commas",
     )
     .many(),
-    Flag::new("description", Kind::Text, "A description"),
-    Flag::new("compression", Kind::OneOf(&["none", "s2"]), "How the stored data is compressed"),
-    Flag::new("replicas", Kind::Number, "The number of replicas"),
-    Flag::new("tag", Kind::Text, "Place it on servers with this tag").many(),
-    Flag::new("tags", Kind::Text, "Place it on servers with this tag").many(),
-    Flag::new("cluster", Kind::Text, "Place it in this cluster"),
-    Flag::new("ack", Kind::Negatable, "Acknowledge publishes").default("true"),
+    Flag::new("description", ArgumentKind::Text, "A description"),
+    Flag::new(
+        "compression",
+        ArgumentKind::OneOf(&["none", "s2"]),
+        "How the stored data is compressed",
+    ),
+    Flag::new("replicas", ArgumentKind::Number, "The number of replicas"),
+    Flag::new("tag", ArgumentKind::Text, "Place it on servers with this tag").many(),
+    Flag::new("tags", ArgumentKind::Text, "Place it on servers with this tag").many(),
+    Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
+    Flag::new("ack", ArgumentKind::Negatable, "Acknowledge publishes").default("true"),
     Flag::new(
         "retention",
-        Kind::OneOf(&["limits", "interest", "workq", "work"]),
+        ArgumentKind::OneOf(&["limits", "interest", "workq", "work"]),
         "When messages are removed",
     ),
     Flag::new(
         "discard",
-        Kind::OneOf(&["new", "old"]),
+        ArgumentKind::OneOf(&["new", "old"]),
         "At a limit: reject new messages, or remove old ones",
     ),
     Flag::new(
         "discard-per-subject",
-        Kind::Negatable,
+        ArgumentKind::Negatable,
         "Reject new messages when their subject is at its limit",
     ),
-    Flag::new("max-age", Kind::Duration, "The maximum age of a message; -1: no limit"),
-    Flag::new("max-bytes", Kind::Bytes, "The maximum size of the stream; -1: no limit"),
-    Flag::new("max-consumers", Kind::Number, "The maximum number of consumers"),
-    Flag::new("max-msg-size", Kind::Bytes, "The maximum size of a message; -1: no limit"),
-    Flag::new("max-msgs", Kind::Number, "The maximum number of messages; -1: no limit"),
+    Flag::new("max-age", ArgumentKind::Duration, "The maximum age of a message; -1: no limit"),
+    Flag::new("max-bytes", ArgumentKind::Bytes, "The maximum size of the stream; -1: no limit"),
+    Flag::new("max-consumers", ArgumentKind::Number, "The maximum number of consumers"),
+    Flag::new("max-msg-size", ArgumentKind::Bytes, "The maximum size of a message; -1: no limit"),
+    Flag::new("max-msgs", ArgumentKind::Number, "The maximum number of messages; -1: no limit"),
     Flag::new(
         "max-msgs-per-subject",
-        Kind::Number,
+        ArgumentKind::Number,
         "The maximum number of messages per subject; -1: no limit",
     ),
     Flag::new(
         "dupe-window",
-        Kind::Duration,
+        ArgumentKind::Duration,
         "How long the stream remembers message IDs to detect duplicates",
     ),
-    Flag::new("mirror", Kind::Origin, "Mirror this stream: its name, or its settings as JSON"),
-    Flag::new("source", Kind::Origin, "Copy from this stream: its name, or its settings as JSON")
-        .many(),
-    Flag::new("allow-batch", Kind::Negatable, "Allow batch publishing"),
-    Flag::new("allow-fast", Kind::Negatable, "Allow fast batch publishing"),
-    Flag::new("allow-counter", Kind::Switch, "Make every subject a counter"),
-    Flag::new("allow-schedules", Kind::Negatable, "Allow scheduled messages"),
+    Flag::new(
+        "mirror",
+        ArgumentKind::Origin,
+        "Mirror this stream: its name, or its settings as JSON",
+    ),
+    Flag::new(
+        "source",
+        ArgumentKind::Origin,
+        "Copy from this stream: its name, or its settings as JSON",
+    )
+    .many(),
+    Flag::new("allow-batch", ArgumentKind::Negatable, "Allow batch publishing"),
+    Flag::new("allow-fast", ArgumentKind::Negatable, "Allow fast batch publishing"),
+    Flag::new("allow-counter", ArgumentKind::Switch, "Make every subject a counter"),
+    Flag::new("allow-schedules", ArgumentKind::Negatable, "Allow scheduled messages"),
     Flag::new(
         "allow-rollup",
-        Kind::Negatable,
+        ArgumentKind::Negatable,
         "Allow a message to replace all earlier messages (a rollup)",
     ),
-    Flag::new("deny-delete", Kind::Negatable, "Forbid deleting messages"),
-    Flag::new("deny-purge", Kind::Negatable, "Forbid purging"),
-    Flag::new("allow-direct", Kind::Negatable, "Allow every replica to answer reads")
+    Flag::new("deny-delete", ArgumentKind::Negatable, "Forbid deleting messages"),
+    Flag::new("deny-purge", ArgumentKind::Negatable, "Forbid purging"),
+    Flag::new("allow-direct", ArgumentKind::Negatable, "Allow every replica to answer reads")
         .default("true"),
-    Flag::new("allow-mirror-direct", Kind::Negatable, "Allow mirrors to answer reads"),
-    Flag::new("allow-msg-ttl", Kind::Switch, "Allow a TTL for each message"),
-    Flag::new("subject-del-markers-ttl", Kind::Duration, "How long delete markers are kept"),
+    Flag::new("allow-mirror-direct", ArgumentKind::Negatable, "Allow mirrors to answer reads"),
+    Flag::new("allow-msg-ttl", ArgumentKind::Switch, "Allow a TTL for each message"),
+    Flag::new(
+        "subject-del-markers-ttl",
+        ArgumentKind::Duration,
+        "How long delete markers are kept",
+    ),
     Flag::new(
         "transform-source",
-        Kind::Pattern,
+        ArgumentKind::Pattern,
         "Rewrite matching subjects before messages are stored",
     ),
-    Flag::new("transform-destination", Kind::Text, "The subject to rewrite them to"),
-    Flag::new("metadata", Kind::Pair, "Your own metadata, as name=value").many(),
+    Flag::new("transform-destination", ArgumentKind::Text, "The subject to rewrite them to"),
+    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
     Flag::new(
         "republish-source",
-        Kind::Pattern,
+        ArgumentKind::Pattern,
         "Republish stored messages with matching subjects",
     ),
-    Flag::new("republish-destination", Kind::Text, "The subject to republish to"),
-    Flag::new("republish-headers", Kind::Switch, "Republish only the headers"),
+    Flag::new("republish-destination", ArgumentKind::Text, "The subject to republish to"),
+    Flag::new("republish-headers", ArgumentKind::Switch, "Republish only the headers"),
     JSON,
 ];
 
 /// The flags of `add` and `copy` only.
 const CREATE_ONLY: &[Flag] = &[
-    Flag::new("storage", Kind::OneOf(&["file", "f", "memory", "m"]), "Where its messages are kept"),
-    Flag::new("first-sequence", Kind::Number, "The sequence number of the stream's first message"),
+    Flag::new(
+        "storage",
+        ArgumentKind::OneOf(&["file", "f", "memory", "m"]),
+        "Where its messages are kept",
+    ),
+    Flag::new(
+        "first-sequence",
+        ArgumentKind::Number,
+        "The sequence number of the stream's first message",
+    ),
     Flag::new(
         "persist-mode",
-        Kind::OneOf(&["default", "async"]),
+        ArgumentKind::OneOf(&["default", "async"]),
         "When a message counts as stored",
     ),
     Flag::new(
         "limit-consumer-inactive",
-        Kind::Duration,
+        ArgumentKind::Duration,
         "The highest inactive threshold that a consumer may have",
     ),
     Flag::new(
         "limit-consumer-max-pending",
-        Kind::Number,
+        ArgumentKind::Number,
         "The highest max ack pending that a consumer may have",
     ),
 ];
@@ -140,7 +164,10 @@ const ADD: Command = Command::new("add", "Create a stream")
     .flag_groups(&[
         CONFIG,
         CREATE_ONLY,
-        &[CONFIG_FILE, Flag::new("defaults", Kind::Switch, "Use the defaults for everything else")],
+        &[
+            CONFIG_FILE,
+            Flag::new("defaults", ArgumentKind::Switch, "Use the defaults for everything else"),
+        ],
     ]);
 
 const EDIT: Command = Command::new("edit", "Change a stream's configuration")
@@ -156,11 +183,11 @@ const EDIT: Command = Command::new("edit", "Change a stream's configuration")
         &[
             CONFIG_FILE,
             FORCE,
-            Flag::new("dry-run", Kind::Switch, "Show the changes without applying them"),
-            Flag::new("no-mirror", Kind::Switch, "Stop mirroring"),
-            Flag::new("no-source", Kind::Switch, "Remove its sources"),
-            Flag::new("no-transform", Kind::Switch, "Stop rewriting subjects"),
-            Flag::new("no-republish", Kind::Switch, "Stop republishing"),
+            Flag::new("dry-run", ArgumentKind::Switch, "Show the changes without applying them"),
+            Flag::new("no-mirror", ArgumentKind::Switch, "Stop mirroring"),
+            Flag::new("no-source", ArgumentKind::Switch, "Remove its sources"),
+            Flag::new("no-transform", ArgumentKind::Switch, "Stop rewriting subjects"),
+            Flag::new("no-republish", ArgumentKind::Switch, "Stop republishing"),
         ],
     ]);
 
@@ -168,42 +195,47 @@ const LS: Command = Command::new("ls", "List the streams")
     .aliases(&["list", "l"])
     .handler(stream_list::ls)
     .flag_groups(&[&[
-        Flag::new("subject", Kind::Pattern, "Only streams with matching subjects"),
-        Flag::new("names", Kind::Switch, "Names only").short('n'),
+        Flag::new("subject", ArgumentKind::Pattern, "Only streams with matching subjects"),
+        Flag::new("names", ArgumentKind::Switch, "Names only").short('n'),
         JSON,
     ]]);
 
 const REPORT: Command = Command::new("report", "Compare the streams: sizes, replicas, leaders")
     .handler(stream_list::report)
     .flag_groups(&[&[
-        Flag::new("subject", Kind::Pattern, "Only streams with matching subjects"),
-        Flag::new("cluster", Kind::Text, "Only streams in this cluster"),
-        Flag::new("consumers", Kind::Switch, "Sort by the number of consumers").short('o'),
-        Flag::new("messages", Kind::Switch, "Sort by the number of messages").short('m'),
-        Flag::new("name", Kind::Switch, "Sort by name").short('n'),
-        Flag::new("storage", Kind::Switch, "Sort by storage").short('t'),
-        Flag::new("raw", Kind::Switch, "Show plain numbers").short('r'),
-        Flag::new("leaders", Kind::Switch, "Count the streams that each server leads").short('l'),
+        Flag::new("subject", ArgumentKind::Pattern, "Only streams with matching subjects"),
+        Flag::new("cluster", ArgumentKind::Text, "Only streams in this cluster"),
+        Flag::new("consumers", ArgumentKind::Switch, "Sort by the number of consumers").short('o'),
+        Flag::new("messages", ArgumentKind::Switch, "Sort by the number of messages").short('m'),
+        Flag::new("name", ArgumentKind::Switch, "Sort by name").short('n'),
+        Flag::new("storage", ArgumentKind::Switch, "Sort by storage").short('t'),
+        Flag::new("raw", ArgumentKind::Switch, "Show plain numbers").short('r'),
+        Flag::new("leaders", ArgumentKind::Switch, "Count the streams that each server leads")
+            .short('l'),
     ]]);
 
 /// The flags that select streams for `find`.
 const QUERY: &[Flag] = &[
     Flag::new(
         "server-name",
-        Kind::Server,
+        ArgumentKind::Server,
         "Only streams on a server whose name contains this text",
     ),
-    Flag::new("cluster", Kind::Text, "Only streams in a cluster whose name contains this text"),
-    Flag::new("empty", Kind::Switch, "Only those without messages"),
-    Flag::new("idle", Kind::Duration, "Only those without a new message for this long"),
-    Flag::new("created", Kind::Duration, "Only those older than this"),
-    Flag::new("consumers", Kind::Number, "Only streams with fewer consumers than this"),
-    Flag::new("subject", Kind::Pattern, "Only streams with matching subjects"),
-    Flag::new("replicas", Kind::Number, "Only those with at most this many replicas"),
-    Flag::new("sourced", Kind::Switch, "Only those with sources"),
-    Flag::new("mirrored", Kind::Switch, "Only mirrors"),
-    Flag::new("leader", Kind::Server, "Only those that this server leads"),
-    Flag::new("invert", Kind::Negatable, "Show those that do not match instead"),
+    Flag::new(
+        "cluster",
+        ArgumentKind::Text,
+        "Only streams in a cluster whose name contains this text",
+    ),
+    Flag::new("empty", ArgumentKind::Switch, "Only those without messages"),
+    Flag::new("idle", ArgumentKind::Duration, "Only those without a new message for this long"),
+    Flag::new("created", ArgumentKind::Duration, "Only those older than this"),
+    Flag::new("consumers", ArgumentKind::Number, "Only streams with fewer consumers than this"),
+    Flag::new("subject", ArgumentKind::Pattern, "Only streams with matching subjects"),
+    Flag::new("replicas", ArgumentKind::Number, "Only those with at most this many replicas"),
+    Flag::new("sourced", ArgumentKind::Switch, "Only those with sources"),
+    Flag::new("mirrored", ArgumentKind::Switch, "Only mirrors"),
+    Flag::new("leader", ArgumentKind::Server, "Only those that this server leads"),
+    Flag::new("invert", ArgumentKind::Negatable, "Show those that do not match instead"),
 ];
 
 const FIND: Command = Command::new("find", "List the streams that match")
@@ -213,8 +245,12 @@ const FIND: Command = Command::new("find", "List the streams that match")
     .flag_groups(&[
         QUERY,
         &[
-            Flag::new("api-level", Kind::Number, "Only those that need at least this API level"),
-            Flag::new("names", Kind::Switch, "Names only").short('n'),
+            Flag::new(
+                "api-level",
+                ArgumentKind::Number,
+                "Only those that need at least this API level",
+            ),
+            Flag::new("names", ArgumentKind::Switch, "Names only").short('n'),
         ],
     ]);
 
@@ -223,7 +259,11 @@ const INFO: Command = Command::new("info", "Show a stream's configuration, clust
     .verb(Verb::StreamInfo)
     .handler(stream_read::info)
     .args(&[NAME])
-    .flag_groups(&[&[JSON, Flag::new("state", Kind::Switch, "Show the state only"), NO_SELECT]]);
+    .flag_groups(&[&[
+        JSON,
+        Flag::new("state", ArgumentKind::Switch, "Show the state only"),
+        NO_SELECT,
+    ]]);
 
 const STATE: Command = Command::new("state", "Show a stream's cluster and state")
     .handler(stream_read::state)
@@ -233,13 +273,17 @@ const STATE: Command = Command::new("state", "Show a stream's cluster and state"
 const SUBJECTS: Command = Command::new("subjects", "List the subjects of a stream's messages")
     .aliases(&["subj"])
     .handler(stream_list::subjects)
-    .args(&[NAME, Arg::new("filter", Kind::Pattern, "Only subjects that match")])
+    .args(&[NAME, Arg::new("filter", ArgumentKind::Pattern, "Only subjects that match")])
     .flag_groups(&[&[
         JSON,
-        Flag::new("sort", Kind::OneOf(&["name", "subjects", "messages", "count"]), "Sort by")
-            .default("messages"),
-        Flag::new("reverse", Kind::Switch, "Reverse the order").short('R'),
-        Flag::new("names", Kind::Switch, "Names only"),
+        Flag::new(
+            "sort",
+            ArgumentKind::OneOf(&["name", "subjects", "messages", "count"]),
+            "Sort by",
+        )
+        .default("messages"),
+        Flag::new("reverse", ArgumentKind::Switch, "Reverse the order").short('R'),
+        Flag::new("names", ArgumentKind::Switch, "Names only"),
     ]]);
 
 const RM: Command = Command::new("rm", "Remove a stream with all its messages")
@@ -255,9 +299,9 @@ const PURGE: Command =
         .flag_groups(&[&[
             JSON,
             FORCE,
-            Flag::new("subject", Kind::Pattern, "Only messages with matching subjects"),
-            Flag::new("seq", Kind::Number, "Only messages before this sequence number"),
-            Flag::new("keep", Kind::Number, "Keep this many of the newest messages"),
+            Flag::new("subject", ArgumentKind::Pattern, "Only messages with matching subjects"),
+            Flag::new("seq", ArgumentKind::Number, "Only messages before this sequence number"),
+            Flag::new("keep", ArgumentKind::Number, "Keep this many of the newest messages"),
         ]]);
 
 const COPY: Command = Command::new(
@@ -270,14 +314,14 @@ const COPY: Command = Command::new(
 .aliases(&["cp"])
 .handler(stream_change::copy)
 .args(&[
-    Arg::required("source", Kind::Stream, "The stream to copy"),
-    Arg::required("destination", Kind::Text, "The name of the new stream"),
+    Arg::required("source", ArgumentKind::Stream, "The stream to copy"),
+    Arg::required("destination", ArgumentKind::Text, "The name of the new stream"),
 ])
 .flag_groups(&[CONFIG, CREATE_ONLY]);
 
 const RMM: Command = Command::new("rmm", "Remove one message from a stream")
     .handler(stream_change::rmm)
-    .args(&[NAME, Arg::new("id", Kind::Number, "The message's sequence number")])
+    .args(&[NAME, Arg::new("id", ArgumentKind::Number, "The message's sequence number")])
     .flag_groups(&[&[FORCE]]);
 
 const VIEW: Command = Command::new("view", "Read a stream's messages, page by page")
@@ -287,20 +331,23 @@ const VIEW: Command = Command::new("view", "Read a stream's messages, page by pa
         "one.",
     ])
     .handler(stream_read::view)
-    .args(&[NAME, Arg::new("size", Kind::Number, "How many messages, at most 25 (default 10)")])
+    .args(&[
+        NAME,
+        Arg::new("size", ArgumentKind::Number, "How many messages, at most 25 (default 10)"),
+    ])
     .flag_groups(&[&[
-        Flag::new("id", Kind::Number, "Start at this sequence number"),
-        Flag::new("subject", Kind::Pattern, "Only messages with matching subjects"),
-        Flag::new("since", Kind::Duration, "Start with the messages stored this long ago"),
-        Flag::new("raw", Kind::Switch, "Print the bodies only"),
+        Flag::new("id", ArgumentKind::Number, "Start at this sequence number"),
+        Flag::new("subject", ArgumentKind::Pattern, "Only messages with matching subjects"),
+        Flag::new("since", ArgumentKind::Duration, "Start with the messages stored this long ago"),
+        Flag::new("raw", ArgumentKind::Switch, "Print the bodies only"),
     ]]);
 
 const GET: Command = Command::new("get", "Read one message from a stream")
     .verb(Verb::StreamGet)
     .handler(stream_read::get)
-    .args(&[NAME, Arg::new("id", Kind::Number, "The message's sequence number")])
+    .args(&[NAME, Arg::new("id", ArgumentKind::Number, "The message's sequence number")])
     .flag_groups(&[&[
-        Flag::new("last-for", Kind::Pattern, "The last message on this subject").short('S'),
+        Flag::new("last-for", ArgumentKind::Pattern, "The last message on this subject").short('S'),
         JSON,
     ]]);
 
@@ -309,11 +356,12 @@ const GAPS: Command = Command::new("gaps", "List the gaps left by removed messag
     .args(&[NAME])
     .flag_groups(&[&[
         FORCE,
-        Flag::new("progress", Kind::Negatable, "Ignored: there is no progress to show"),
-        Flag::new("json", Kind::Switch, "Print JSON"),
+        Flag::new("progress", ArgumentKind::Negatable, "Ignored: there is no progress to show"),
+        Flag::new("json", ArgumentKind::Switch, "Print JSON"),
     ]]);
 
-const PROGRESS: Flag = Flag::new("progress", Kind::Negatable, "Ignored: you can watch the chunks");
+const PROGRESS: Flag =
+    Flag::new("progress", ArgumentKind::Negatable, "Ignored: you can watch the chunks");
 
 const BACKUP: Command = Command::new("backup", "Back up a stream over the network")
     .more(&[
@@ -324,16 +372,16 @@ const BACKUP: Command = Command::new("backup", "Back up a stream over the networ
     .handler(stream_backup::backup)
     .args(&[
         Arg { required: true, ..NAME },
-        Arg::required("target", Kind::Text, "The directory for the backup"),
+        Arg::required("target", ArgumentKind::Text, "The directory for the backup"),
     ])
     .flag_groups(&[&[
         PROGRESS,
-        Flag::new("check", Kind::Switch, "Ignored: the server always checks the data"),
-        Flag::new("consumers", Kind::Negatable, "Include its consumers").default("true"),
-        Flag::new("chunk-size", Kind::Bytes, "The size of each chunk"),
+        Flag::new("check", ArgumentKind::Switch, "Ignored: the server always checks the data"),
+        Flag::new("consumers", ArgumentKind::Negatable, "Include its consumers").default("true"),
+        Flag::new("chunk-size", ArgumentKind::Bytes, "The size of each chunk"),
         Flag::new(
             "window-size",
-            Kind::Bytes,
+            ArgumentKind::Bytes,
             "How much data the server sends before it waits for an ack",
         ),
     ]]);
@@ -342,12 +390,16 @@ const RESTORE: Command =
     Command::new("restore", "Restore a stream from a backup that this client made")
         .verb(Verb::StreamRestore)
         .handler(stream_backup::restore)
-        .args(&[Arg::required("file", Kind::Text, "The directory that contains the backup")])
+        .args(&[Arg::required(
+            "file",
+            ArgumentKind::Text,
+            "The directory that contains the backup",
+        )])
         .flag_groups(&[&[
             PROGRESS,
-            Flag::new("cluster", Kind::Text, "Place it in this cluster"),
-            Flag::new("tag", Kind::Text, "Place it on servers with this tag").many(),
-            Flag::new("replicas", Kind::Number, "The number of replicas"),
+            Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
+            Flag::new("tag", ArgumentKind::Text, "Place it on servers with this tag").many(),
+            Flag::new("replicas", ArgumentKind::Number, "The number of replicas"),
         ]]);
 
 const SEAL: Command = Command::new("seal", "Make a stream read-only, forever")
@@ -365,7 +417,11 @@ const STEP_DOWN: Command =
         .handler(cluster::step_down)
         .args(&[NAME])
         .flag_groups(&[&[
-            Flag::new("preferred", Kind::Server, "The server that should become the leader"),
+            Flag::new(
+                "preferred",
+                ArgumentKind::Server,
+                "The server that should become the leader",
+            ),
             FORCE,
         ]]);
 
@@ -375,6 +431,6 @@ const PEER_REMOVE: Command =
         .handler(cluster::peer_remove)
         .args(&[
             Arg { required: true, ..NAME },
-            Arg::required("peer", Kind::Server, "The server to remove"),
+            Arg::required("peer", ArgumentKind::Server, "The server to remove"),
         ])
         .flag_groups(&[&[FORCE]]);

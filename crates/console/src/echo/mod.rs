@@ -148,7 +148,7 @@ fn api_line(subject: &str, body: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Change, Parsed, parse};
+    use crate::{Parsed, WorldChange, parse};
     use windtunnel_engine::client::Draft;
     use windtunnel_engine::client::kv::{Op, OpKind};
 
@@ -235,7 +235,9 @@ mod tests {
             "fault remove checkout",
         ] {
             let Ok(Parsed::Run(read)) = parse(line) else { panic!("{line}") };
-            let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
+            let Some(Ok(WorldChange::Input(input))) = WorldChange::read(&read) else {
+                panic!("{line}")
+            };
             assert_eq!(echo(&input).as_deref(), Some(line));
         }
     }

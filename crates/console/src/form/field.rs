@@ -3,10 +3,10 @@
 use windtunnel_text::capitalized;
 
 use crate::commands::consumer::ACK_WAIT;
-use crate::commands::{Flag, Kind};
+use crate::commands::{ArgumentKind, Flag};
 use crate::complete::known_values;
 use crate::echo::LineBuilder;
-use crate::facts::Facts;
+use crate::facts::WorldNames;
 use crate::parse::check;
 use crate::usage::UsageError;
 
@@ -46,7 +46,7 @@ pub(super) enum FieldKind {
     /// A part of the value of a flag of this name and kind.
     Part {
         flag: &'static str,
-        of: Kind,
+        of: ArgumentKind,
     },
     /// The region: it is not written, but selects a variant of the form.
     Region,
@@ -54,7 +54,7 @@ pub(super) enum FieldKind {
 
 /// The way in which a field is drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Control {
+pub enum FieldWidget {
     /// A checkbox.
     Switch,
     /// A list to choose from.
@@ -88,7 +88,7 @@ impl Field {
             return Some(field);
         }
         field.value = filled(text, fill)?;
-        if field.value.is_empty() && flag.kind == Kind::Negatable {
+        if field.value.is_empty() && flag.kind == ArgumentKind::Negatable {
             flag.default.clone_into(&mut field.value);
         }
         Some(field)
@@ -96,8 +96,11 @@ impl Field {
 
     /// Creates a field without a value, which is shown on request.
     pub(super) fn on_request(place: FieldKind, flag: Flag) -> Self {
-        let value =
-            if flag.kind == Kind::Negatable { flag.default.to_owned() } else { String::new() };
+        let value = if flag.kind == ArgumentKind::Negatable {
+            flag.default.to_owned()
+        } else {
+            String::new()
+        };
         let offered = String::new();
         let options = Vec::new();
         let before = None;
@@ -108,13 +111,13 @@ impl Field {
     }
 
     /// Adds the known values. `args` are the arguments of the line.
-    pub(super) fn add_known_values(&mut self, args: &[String], facts: &Facts) {
+    pub(super) fn add_known_values(&mut self, args: &[String], facts: &WorldNames) {
         self.options = match (self.place, self.flag.name) {
             // Transforms often prefix copied subjects with the name of the origin's cluster.
-            (FieldKind::Part { of: Kind::Origin, .. }, "transform") => {
+            (FieldKind::Part { of: ArgumentKind::Origin, .. }, "transform") => {
                 facts.clusters.iter().map(|cluster| format!("{cluster}.>")).collect()
             }
-            (FieldKind::Part { of: Kind::Origin, .. }, "stream") => {
+            (FieldKind::Part { of: ArgumentKind::Origin, .. }, "stream") => {
                 facts.streams.iter().map(|stream| stream.origin.clone()).collect()
             }
             _ => known_values(self.flag.kind, "", args, facts)
@@ -123,15 +126,15 @@ impl Field {
                 .collect(),
         };
         // The table lists a word before its abbreviations (`memory`, `m`). Only the word is offered.
-        let is_word = matches!(self.flag.kind, Kind::OneOf(_));
+        let is_word = matches!(self.flag.kind, ArgumentKind::OneOf(_));
         self.options.dedup_by(|next, word| next == word || is_word && word.starts_with(&**next));
     }
 
     /// Returns what an empty field shows: its default, or an example of a value that needs a unit.
     pub const fn placeholder(&self) -> &'static str {
         match (self.flag.default.is_empty(), self.flag.kind) {
-            (true, Kind::Duration) => "such as 30s",
-            (true, Kind::Bytes) => "such as 64KB",
+            (true, ArgumentKind::Duration) => "such as 30s",
+            (true, ArgumentKind::Bytes) => "such as 64KB",
             _ => self.flag.default,
         }
     }
@@ -144,7 +147,11 @@ impl Field {
     pub(super) const fn names_asset(&self) -> bool {
         let is_name = matches!(
             self.flag.kind,
-            Kind::Stream | Kind::Consumer | Kind::Bucket | Kind::Store | Kind::Client
+            ArgumentKind::Stream
+                | ArgumentKind::Consumer
+                | ArgumentKind::Bucket
+                | ArgumentKind::Store
+                | ArgumentKind::Client
         );
         is_name && self.is_argument()
     }
@@ -161,14 +168,16 @@ impl Field {
     /// Returns whether it is an argument that can be omitted from the line. An empty text may be intended.
     pub(super) fn can_be_left_out(&self) -> bool {
         let optional = matches!(self.place, FieldKind::Argument { required: false });
-        optional && self.value.is_empty() && self.flag.kind != Kind::Text
+        optional && self.value.is_empty() && self.flag.kind != ArgumentKind::Text
     }
 
     /// Returns its label: `max-age` is "Max age".
     pub fn label(&self) -> String {
         let name = self.flag.name;
         match self.place {
-            FieldKind::Part { of: Kind::Origin, flag } => capitalized(&format!("{flag} {name}")),
+            FieldKind::Part { of: ArgumentKind::Origin, flag } => {
+                capitalized(&format!("{flag} {name}"))
+            }
             FieldKind::Part { .. } => name.to_owned(),
             FieldKind::Region => "In which region?".to_owned(),
             _ => {
@@ -186,36 +195,38 @@ impl Field {
     }
 
     /// Returns the kind of input element that shows the field.
-    pub fn control(&self) -> Control {
+    pub fn control(&self) -> FieldWidget {
         if self.is_choice {
-            return Control::Choice;
+            return FieldWidget::Choice;
         }
         match self.flag.kind {
-            Kind::Switch | Kind::Negatable => Control::Switch,
-            Kind::OneOf(_) => Control::Choice,
-            Kind::Cluster if !self.options.is_empty() => Control::Choice,
+            ArgumentKind::Switch | ArgumentKind::Negatable => FieldWidget::Switch,
+            ArgumentKind::OneOf(_) => FieldWidget::Choice,
+            ArgumentKind::Cluster if !self.options.is_empty() => FieldWidget::Choice,
             // A flag names something that exists, so it gets a list. An argument may name something new.
-            Kind::Stream
-            | Kind::Bucket
-            | Kind::Store
-            | Kind::Client
-            | Kind::Token
-            | Kind::Server
+            ArgumentKind::Stream
+            | ArgumentKind::Bucket
+            | ArgumentKind::Store
+            | ArgumentKind::Client
+            | ArgumentKind::Token
+            | ArgumentKind::Server
                 if !self.is_argument() && !self.options.is_empty() =>
             {
-                Control::Choice
+                FieldWidget::Choice
             }
-            Kind::Number | Kind::Duration | Kind::Bytes => Control::Steps,
-            Kind::Subjects => Control::Text,
-            _ if self.flag.many => Control::Lines,
-            _ => Control::Text,
+            ArgumentKind::Number | ArgumentKind::Duration | ArgumentKind::Bytes => {
+                FieldWidget::Steps
+            }
+            ArgumentKind::Subjects => FieldWidget::Text,
+            _ if self.flag.many => FieldWidget::Lines,
+            _ => FieldWidget::Text,
         }
     }
 
     /// Returns whether the line makes no sense without it.
     pub fn is_required(&self) -> bool {
         // If the form proposes a region, the action needs one, even if the flag is optional for the command.
-        if self.flag.kind == Kind::Cluster && !self.offered.is_empty() {
+        if self.flag.kind == ArgumentKind::Cluster && !self.offered.is_empty() {
             return true;
         }
         match self.place {
@@ -223,11 +234,11 @@ impl Field {
             FieldKind::Region => true,
             FieldKind::Flag if self.is_choice => true,
             FieldKind::Part { of, .. } => {
-                of == Kind::Origin && self.is_first && self.flag.name == "stream"
+                of == ArgumentKind::Origin && self.is_first && self.flag.name == "stream"
             }
             // A number or a choice that is already set can be changed, but not cleared.
             FieldKind::Flag => {
-                matches!(self.flag.kind, Kind::Number | Kind::OneOf(_))
+                matches!(self.flag.kind, ArgumentKind::Number | ArgumentKind::OneOf(_))
                     && self.before.as_ref().is_some_and(|before| !before.is_empty())
             }
         }
@@ -235,7 +246,7 @@ impl Field {
 
     /// Returns its value, or one value for each line of a multi-line field.
     fn values(&self) -> Vec<&str> {
-        if self.control() != Control::Lines {
+        if self.control() != FieldWidget::Lines {
             return vec![&self.value];
         }
         self.value.split('\n').filter(|line| !line.trim().is_empty()).collect()
@@ -247,7 +258,7 @@ impl Field {
             let missing = UsageError::MissingArgument { name: self.flag.name, path: Vec::new() };
             return self.is_required().then_some(missing);
         }
-        if matches!(self.control(), Control::Switch) {
+        if matches!(self.control(), FieldWidget::Switch) {
             return None;
         }
         let name = || self.label();
@@ -262,14 +273,14 @@ impl Field {
         let is_on = self.value == "true";
         // The value that clears an existing setting.
         let clearing_value = match self.flag.kind {
-            Kind::Switch | Kind::Negatable => {
+            ArgumentKind::Switch | ArgumentKind::Negatable => {
                 if is_on != (unchanged == "true") {
                     line.add(&format!("--{}{name}", if is_on { "" } else { "no-" }));
                 }
                 return;
             }
-            Kind::Duration => "0s",
-            Kind::Bytes => "-1",
+            ArgumentKind::Duration => "0s",
+            ArgumentKind::Bytes => "-1",
             _ => "",
         };
         if !self.value.is_empty() {
@@ -281,7 +292,9 @@ impl Field {
                     add(line, name, value);
                 }
             }
-        } else if self.before.is_some() && !unchanged.is_empty() && self.control() != Control::Lines
+        } else if self.before.is_some()
+            && !unchanged.is_empty()
+            && self.control() != FieldWidget::Lines
         {
             add(line, name, clearing_value);
         }
@@ -292,11 +305,11 @@ impl Field {
 fn setting_name(flag: Flag) -> &'static str {
     match (flag.name, flag.kind) {
         _ if flag == ACK_WAIT => "ack-wait",
-        ("ack", Kind::OneOf(_)) => "ack-policy",
-        ("deliver", Kind::Text) => "deliver-policy",
+        ("ack", ArgumentKind::OneOf(_)) => "ack-policy",
+        ("deliver", ArgumentKind::Text) => "deliver-policy",
         ("discard", _) => "discard-policy",
         ("dupe-window", _) => "duplicate-window",
-        ("filter", Kind::Subjects) => "filter-subjects",
+        ("filter", ArgumentKind::Subjects) => "filter-subjects",
         ("max-pending", _) => "max-ack-pending",
         ("replay", _) => "replay-policy",
         (name, _) => name,

@@ -14,11 +14,11 @@ mod template;
 #[cfg(test)]
 mod tests;
 
-use super::commands::{Command, Flag, Kind, NATS};
+use super::commands::{ArgumentKind, Command, Flag, NATS};
 use super::echo::LineBuilder;
-use super::facts::Facts;
+use super::facts::WorldNames;
 
-pub use field::{Control, Field};
+pub use field::{Field, FieldWidget};
 pub use steps::step;
 pub use template::{BadValue, Template};
 
@@ -73,7 +73,7 @@ impl Form {
     pub fn new(
         title: String,
         line: &str,
-        facts: &Facts,
+        facts: &WorldNames,
         fill: impl Fn(&str) -> Option<String>,
     ) -> Option<Self> {
         let mut command: &'static Command = &NATS;
@@ -185,7 +185,7 @@ impl Form {
             return self.choose_region(&value);
         }
         let old = std::mem::replace(&mut field.value, value);
-        if matches!(field.place, FieldKind::Part { of: Kind::Origin, .. })
+        if matches!(field.place, FieldKind::Part { of: ArgumentKind::Origin, .. })
             && field.flag.name == "filter"
         {
             let filter = field.clone();

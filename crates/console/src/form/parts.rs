@@ -3,7 +3,7 @@
 
 use serde_json::json;
 
-use crate::commands::Kind;
+use crate::commands::ArgumentKind;
 use crate::echo::LineBuilder;
 
 use super::field::{Field, FieldKind};
@@ -24,7 +24,7 @@ pub(super) fn write(fields: &[Field], name: &str, line: &mut LineBuilder) {
         let even_if_unchanged = !parts.is_empty();
         field.write(even_if_unchanged, line);
     }
-    if let Some((Kind::Origin, _)) = parts.first() {
+    if let Some((ArgumentKind::Origin, _)) = parts.first() {
         let part = |wanted: &str| {
             let found = parts.iter().find(|(_, field)| field.flag.name == wanted);
             found.map_or("", |(_, field)| field.value.as_str())

@@ -1,13 +1,19 @@
 //! The question "In which region?". A form that asks it has a variant for each region, with the values that
 //! fit there.
 
-use crate::commands::{Flag, Kind};
+use crate::commands::{ArgumentKind, Flag};
 
 use super::Form;
 use super::field::{Field, FieldKind};
 
-const REGION: Flag =
-    Flag { name: "region", short: None, kind: Kind::Cluster, default: "", many: false, help: "" };
+const REGION: Flag = Flag {
+    name: "region",
+    short: None,
+    kind: ArgumentKind::Cluster,
+    default: "",
+    many: false,
+    help: "",
+};
 
 impl Form {
     /// Joins the variants of one action, each with its region's name, into a form that first asks for the

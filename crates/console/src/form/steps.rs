@@ -1,6 +1,6 @@
 //! Numbers, durations and sizes that are changed in steps, by a button or by dragging.
 
-use crate::commands::Kind;
+use crate::commands::ArgumentKind;
 use crate::format::parse_bytes;
 use windtunnel_engine::nats::time::{go_duration, parse_duration};
 
@@ -32,18 +32,18 @@ type Steps = (&'static [&'static str], &'static str);
 type Parse = fn(&str) -> Option<i64>;
 
 /// Returns the steps of a kind, and the function that parses its values.
-fn steps_of(kind: Kind) -> Option<(Steps, Parse)> {
+fn steps_of(kind: ArgumentKind) -> Option<(Steps, Parse)> {
     Some(match kind {
-        Kind::Number => (NUMBERS, |text| text.parse().ok()),
-        Kind::Duration => (DURATIONS, |text| i64::try_from(parse_duration(text)?).ok()),
-        Kind::Bytes => (SIZES, parse_bytes),
+        ArgumentKind::Number => (NUMBERS, |text| text.parse().ok()),
+        ArgumentKind::Duration => (DURATIONS, |text| i64::try_from(parse_duration(text)?).ok()),
+        ArgumentKind::Bytes => (SIZES, parse_bytes),
         _ => return None,
     })
 }
 
 /// Returns the value that is `by` steps above `text`, or below it if `by` is negative. A value beyond the
 /// last step stays if it would move the wrong way. Returns `None` for a kind without steps.
-pub fn step(kind: Kind, text: &str, by: i32) -> Option<String> {
+pub fn step(kind: ArgumentKind, text: &str, by: i32) -> Option<String> {
     let ((steps, initial), parse) = steps_of(kind)?;
     if by == 0 {
         return Some(text.to_owned());
@@ -60,19 +60,25 @@ pub fn step(kind: Kind, text: &str, by: i32) -> Option<String> {
 }
 
 /// Converts a value from a configuration's JSON, where durations are in nanoseconds, to the console's syntax.
-pub(super) fn to_console_syntax(kind: Kind, value: String) -> String {
+pub(super) fn to_console_syntax(kind: ArgumentKind, value: String) -> String {
     let number = value.parse::<i64>().ok();
     match (kind, number) {
-        (Kind::Duration, Some(nanos)) if nanos <= 0 => String::new(),
-        (Kind::Duration | Kind::Bytes, Some(number)) if number > 0 => {
+        (ArgumentKind::Duration, Some(nanos)) if nanos <= 0 => String::new(),
+        (ArgumentKind::Duration | ArgumentKind::Bytes, Some(number)) if number > 0 => {
             let Some(((steps, _), parse)) = steps_of(kind) else { return value };
             let known = steps.iter().find(|step| parse(step) == Some(number));
             known.map_or_else(
-                || if kind == Kind::Bytes { value } else { go_duration(number.unsigned_abs()) },
+                || {
+                    if kind == ArgumentKind::Bytes {
+                        value
+                    } else {
+                        go_duration(number.unsigned_abs())
+                    }
+                },
                 |step| (*step).to_owned(),
             )
         }
-        (Kind::OneOf(words), _) => {
+        (ArgumentKind::OneOf(words), _) => {
             // The API says "workqueue", the console "workq".
             let word = words.iter().find(|word| value.starts_with(**word));
             word.map_or(value, |word| (*word).to_owned())

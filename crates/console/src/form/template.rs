@@ -9,7 +9,7 @@ use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::nats::{go_json, subject};
 use windtunnel_samples::shell;
 
-use crate::commands::{Command, Kind, NATS};
+use crate::commands::{ArgumentKind, Command, NATS};
 use crate::echo::LineBuilder;
 use crate::parse::{check, parse, split_prompt};
 use crate::usage::UsageError;
@@ -39,8 +39,8 @@ enum Place {
     /// The name of a command or a flag, or something that the console will refuse. It has no placeholders.
     Fixed,
     /// The value of the flag with this long name.
-    FlagValue(&'static str, Kind),
-    Argument(Kind),
+    FlagValue(&'static str, ArgumentKind),
+    Argument(ArgumentKind),
 }
 
 /// A value that does not fit its place in the line.
@@ -188,8 +188,9 @@ fn classify(words: &[String]) -> Vec<Word> {
             && !word.starts_with('-')
         {
             arguments += 1;
-            let takes_patterns = argument.kind == Kind::Key && command.name == "watch";
-            place = Place::Argument(if takes_patterns { Kind::Pattern } else { argument.kind });
+            let takes_patterns = argument.kind == ArgumentKind::Key && command.name == "watch";
+            place =
+                Place::Argument(if takes_patterns { ArgumentKind::Pattern } else { argument.kind });
         }
         classified.push(Word { text: word.clone(), place });
     }
@@ -231,11 +232,13 @@ fn fill_word(word: &str, values: &[String]) -> String {
 }
 
 /// Checks a value as a form does, and as the client library will before it sends anything.
-fn check_value(kind: Kind, value: &str) -> Result<(), String> {
+fn check_value(kind: ArgumentKind, value: &str) -> Result<(), String> {
     match kind {
-        Kind::Key => kv::check_key(value),
-        Kind::Object | Kind::File if value.trim().is_empty() => Err("enter a name".to_owned()),
-        Kind::Origin => check_filters(value),
+        ArgumentKind::Key => kv::check_key(value),
+        ArgumentKind::Object | ArgumentKind::File if value.trim().is_empty() => {
+            Err("enter a name".to_owned())
+        }
+        ArgumentKind::Origin => check_filters(value),
         _ => check(kind, value, || "this".to_owned()).map_err(|why| why.to_string()),
     }
 }

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::commands::Kind;
+use crate::commands::ArgumentKind;
 use crate::tests::{parsed, runnable_commands};
 
 /// Returns the commands that a form can run, with their paths.
@@ -13,28 +13,28 @@ fn commands() -> Vec<(String, &'static Command)> {
 }
 
 /// Returns valid values of a kind.
-fn values(kind: Kind) -> BoxedStrategy<String> {
+fn values(kind: ArgumentKind) -> BoxedStrategy<String> {
     let one_of = |words: &'static [&'static str]| {
         proptest::sample::select(words).prop_map(str::to_owned).boxed()
     };
     match kind {
-        Kind::Switch | Kind::Negatable => one_of(&["true", "false"]),
-        Kind::Number => any::<i64>().prop_map(|n| n.to_string()).boxed(),
-        Kind::Duration => one_of(&["5s", "1h30m", "2d", "-1"]),
-        Kind::Bytes => one_of(&["100", "64KB", "1MiB", "-1"]),
-        Kind::Percent => one_of(&["10%", "0%"]),
-        Kind::OneOf(words) => one_of(words),
-        Kind::Header => "[A-Z][a-z-]{0,5}:\\PC{0,9}".boxed(),
-        Kind::Pair => "[a-z]{1,5}=\\PC{0,9}".boxed(),
-        Kind::Subject => one_of(&["orders.new", "$KV.config.a"]),
-        Kind::Pattern | Kind::Subjects => one_of(&["orders.>", "a.*,b", ">"]),
-        Kind::Token => "[a-z-]{1,5}".boxed(),
+        ArgumentKind::Switch | ArgumentKind::Negatable => one_of(&["true", "false"]),
+        ArgumentKind::Number => any::<i64>().prop_map(|n| n.to_string()).boxed(),
+        ArgumentKind::Duration => one_of(&["5s", "1h30m", "2d", "-1"]),
+        ArgumentKind::Bytes => one_of(&["100", "64KB", "1MiB", "-1"]),
+        ArgumentKind::Percent => one_of(&["10%", "0%"]),
+        ArgumentKind::OneOf(words) => one_of(words),
+        ArgumentKind::Header => "[A-Z][a-z-]{0,5}:\\PC{0,9}".boxed(),
+        ArgumentKind::Pair => "[a-z]{1,5}=\\PC{0,9}".boxed(),
+        ArgumentKind::Subject => one_of(&["orders.new", "$KV.config.a"]),
+        ArgumentKind::Pattern | ArgumentKind::Subjects => one_of(&["orders.>", "a.*,b", ">"]),
+        ArgumentKind::Token => "[a-z-]{1,5}".boxed(),
         _ => "\\PC{1,12}".boxed(),
     }
 }
 
 fn form(line: &str, fill: impl Fn(&str) -> Option<String>) -> Form {
-    Form::new(String::new(), line, &Facts::default(), fill).expect(line)
+    Form::new(String::new(), line, &WorldNames::default(), fill).expect(line)
 }
 
 proptest! {
@@ -61,13 +61,13 @@ proptest! {
         let read = parsed(&form.line());
         prop_assert_eq!(&read.args, &args);
         let has_lines = |flag: &Flag| {
-            form.fields.iter().any(|it| it.flag.name == flag.name && it.control() == Control::Lines)
+            form.fields.iter().any(|it| it.flag.name == flag.name && it.control() == FieldWidget::Lines)
         };
         for (flag, value) in &flags {
-            if flag.kind == Kind::Negatable {
+            if flag.kind == ArgumentKind::Negatable {
                 let on = read.toggle(flag.name).unwrap_or(flag.default == "true");
                 prop_assert_eq!(on, value == "true", "{}", flag.name);
-            } else if flag.kind == Kind::Switch {
+            } else if flag.kind == ArgumentKind::Switch {
                 prop_assert_eq!(read.is_on(flag.name), value == "true", "{}", flag.name);
             } else if value.trim().is_empty() && has_lines(flag) {
                 prop_assert_eq!(read.text(flag.name), None, "a blank line is no value of {}", flag.name);
@@ -99,7 +99,7 @@ fn only_changed_settings_are_written() {
     form.fields[1].value = String::new();
     form.fields[2].value = "10".to_owned();
     assert_eq!(form.line(), "nats stream edit ORDERS --max-age 0s --max-msgs 10 --force");
-    let unknown = Form::new(String::new(), "stream rm {seq}", &Facts::default(), fill);
+    let unknown = Form::new(String::new(), "stream rm {seq}", &WorldNames::default(), fill);
     assert_eq!(unknown, None);
 }
 
@@ -144,24 +144,24 @@ fn a_wrong_value_is_reported_at_its_field() {
 #[test]
 fn numbers_go_in_usual_steps() {
     for (kind, text, by, next) in [
-        (Kind::Duration, "1h", 1, "2h"),
-        (Kind::Duration, "90s", 1, "2m"),
-        (Kind::Duration, "90s", -1, "1m"),
-        (Kind::Duration, "", 1, "1m"),
-        (Kind::Number, "3", -5, "0"),
-        (Kind::Number, "-1", 1, "0"),
-        (Kind::Bytes, "1MB", 1, "4MB"),
-        (Kind::Bytes, "9GB", 1, "9GB"),
-        (Kind::Bytes, "9GB", -1, "1GB"),
-        (Kind::Duration, "90d", 1, "90d"),
-        (Kind::Duration, "90s", 0, "90s"),
-        (Kind::Duration, "", 0, ""),
-        (Kind::Number, "-1", -1, "-1"),
-        (Kind::Number, "3", 100, "1000000"),
+        (ArgumentKind::Duration, "1h", 1, "2h"),
+        (ArgumentKind::Duration, "90s", 1, "2m"),
+        (ArgumentKind::Duration, "90s", -1, "1m"),
+        (ArgumentKind::Duration, "", 1, "1m"),
+        (ArgumentKind::Number, "3", -5, "0"),
+        (ArgumentKind::Number, "-1", 1, "0"),
+        (ArgumentKind::Bytes, "1MB", 1, "4MB"),
+        (ArgumentKind::Bytes, "9GB", 1, "9GB"),
+        (ArgumentKind::Bytes, "9GB", -1, "1GB"),
+        (ArgumentKind::Duration, "90d", 1, "90d"),
+        (ArgumentKind::Duration, "90s", 0, "90s"),
+        (ArgumentKind::Duration, "", 0, ""),
+        (ArgumentKind::Number, "-1", -1, "-1"),
+        (ArgumentKind::Number, "3", 100, "1000000"),
     ] {
         assert_eq!(step(kind, text, by).as_deref(), Some(next), "{text} {by}");
     }
-    assert_eq!(step(Kind::Text, "1", 1), None);
+    assert_eq!(step(ArgumentKind::Text, "1", 1), None);
 }
 
 #[test]

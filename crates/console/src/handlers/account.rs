@@ -5,7 +5,7 @@ use windtunnel_engine::nats::api::AccountLimits;
 use windtunnel_text::comma;
 
 use super::publish::MAX_PAYLOAD;
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::columns::Columns;
 use crate::format::ibytes;
 
@@ -22,7 +22,7 @@ struct Account {
 }
 
 /// `nats account info`
-pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn info(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let response = run.try_api::<Account>("INFO", "")?;
     let mut block = Columns::new("Account Information".to_owned());
     let server = invocation.circumstances.server.as_ref();

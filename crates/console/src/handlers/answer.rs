@@ -2,10 +2,10 @@
 
 use windtunnel_engine::client::{Answer, Call};
 
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 
 /// `answer`
-pub(crate) fn answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn answer(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let Some(message) = &invocation.circumstances.unanswered else {
         let stop = run.fail("there is no message to acknowledge");
         run.hint("Receive one without an ack: nats consumer next STREAM CONSUMER --no-ack");

@@ -10,7 +10,7 @@ use windtunnel_engine::nats::time::go_duration;
 use super::run::ApiFailure;
 use super::show::{Detail, stream};
 use super::stream::{info, pick};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::format::quoted;
 
 /// The number of checks for a new leader, and the pause before each, as in the CLI.
@@ -18,7 +18,7 @@ const MAX_CHECKS: usize = 10;
 const CHECK_INTERVAL: Span = Span::millis(500);
 
 /// `nats stream cluster step-down`
-pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn step_down(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let before = pick(run, invocation, "could not load Stream")?;
     let name = before.config.name.clone();
     let group = before.cluster.unwrap_or_default();
@@ -37,7 +37,7 @@ pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
     ));
     let endpoint = format!("STREAM.LEADER.STEPDOWN.{name}");
     run.api::<SuccessResponse>("", &endpoint, preferred_leader_body(invocation))?;
-    let reload = |run: &mut Run<'_>| info(run, &name);
+    let reload = |run: &mut HandlerRun<'_>| info(run, &name);
     let elected = watch_election(run, &leader, MAX_CHECKS, "Stream", reload, |it| &it.cluster)?;
     let Some(latest_info) = elected else {
         let name = quoted(&name);
@@ -49,7 +49,7 @@ pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
 }
 
 /// `nats stream cluster peer-remove`
-pub(crate) fn peer_remove(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn peer_remove(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let found = pick(run, invocation, "could not load Stream")?;
     let name = &found.config.name;
     let replicas = found.cluster.as_ref().map_or(0, |group| group.replicas.len());
@@ -80,11 +80,11 @@ pub(super) fn preferred_leader_body(invocation: &Invocation) -> String {
 
 /// Checks repeatedly for a new leader, prints each result, and returns the first info that has one.
 pub(super) fn watch_election<T>(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     old_leader: &str,
     tries: usize,
     kind: &str,
-    load_info: impl Fn(&mut Run<'_>) -> HandlerResult<Result<T, ApiFailure>>,
+    load_info: impl Fn(&mut HandlerRun<'_>) -> HandlerResult<Result<T, ApiFailure>>,
     group_of: fn(&T) -> &Option<ClusterInfo>,
 ) -> HandlerResult<Option<T>> {
     let began = run.now();

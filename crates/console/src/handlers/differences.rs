@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use super::Run;
+use super::HandlerRun;
 
 /// Prints the changes that an edit would make, and returns whether there are any.
-pub(super) fn print_differences<T: Serialize>(run: &mut Run<'_>, old: &T, new: &T) -> bool {
+pub(super) fn print_differences<T: Serialize>(run: &mut HandlerRun<'_>, old: &T, new: &T) -> bool {
     let differences = differences(old, new);
     if differences.is_empty() {
         run.print("No difference in configuration");

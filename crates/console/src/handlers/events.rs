@@ -5,13 +5,13 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
 
 use super::received::{dropped_count, end_with_subscription};
-use super::{HandlerResult, Invocation, OpView, Run, advisory};
+use super::{HandlerResult, HandlerRun, Invocation, OpView, advisory};
 
 const ADVISORIES: &str = "$JS.EVENT.ADVISORY.>";
 const METRICS: &str = "$JS.EVENT.METRIC.>";
 
 /// `nats events`
-pub(crate) fn events(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn events(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let json = invocation.is_on("json");
     let other_subjects = invocation.values("subjects");
     let shows_all = invocation.is_on("all");
@@ -56,7 +56,7 @@ pub(crate) fn events(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     views.iter().try_for_each(|view| end_with_subscription(run, view))
 }
 
-fn print_event(run: &mut Run<'_>, invocation: &Invocation, text: &str) {
+fn print_event(run: &mut HandlerRun<'_>, invocation: &Invocation, text: &str) {
     if invocation.is_on("json") {
         run.print(text);
     } else if invocation.is_on("short")

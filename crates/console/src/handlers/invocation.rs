@@ -8,14 +8,14 @@ use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::nats::time::parse_duration;
 
 use super::circumstances::Circumstances;
-use super::{HandlerResult, Run, Verb};
+use super::{HandlerResult, HandlerRun, Verb};
 use crate::format::parse_bytes;
 
 /// The time that the real CLI waits for an answer by default.
 pub(super) const DEFAULT_TIMEOUT: Span = Span::secs(5);
 
 /// The handler of a command.
-pub(crate) type Handler = fn(&mut Run<'_>, &Invocation) -> HandlerResult;
+pub(crate) type Handler = fn(&mut HandlerRun<'_>, &Invocation) -> HandlerResult;
 
 /// A parsed command line: the command with its arguments and flags.
 #[derive(Debug, Clone)]

@@ -2,10 +2,10 @@
 
 use windtunnel_engine::nats::{Headers, Message};
 
-use super::Run;
+use super::HandlerRun;
 
 /// Prints a body followed by two blank lines, as the CLI does; `nil body` if it is empty.
-pub(super) fn print_body(run: &mut Run<'_>, text: &str) {
+pub(super) fn print_body(run: &mut HandlerRun<'_>, text: &str) {
     if text.is_empty() {
         run.print("nil body");
         run.print("");
@@ -19,7 +19,7 @@ pub(super) fn print_body(run: &mut Run<'_>, text: &str) {
 }
 
 /// Prints a message that a subscription received: headers and body.
-pub(super) fn print_received(run: &mut Run<'_>, message: &Message, headers_only: bool) {
+pub(super) fn print_received(run: &mut HandlerRun<'_>, message: &Message, headers_only: bool) {
     let headers = header_lines(message.headers.as_ref());
     if !headers.is_empty() {
         run.print_all(headers);

@@ -39,7 +39,7 @@ pub use verb::{ContextAction, Verb};
 pub(crate) use circumstances::{ConnectedServer, MetaLeader};
 pub(crate) use invocation::{Handler, patterns};
 pub use run::describe_failed_call;
-pub(crate) use run::{HandlerResult, OpView, Run, Stop};
+pub(crate) use run::{HandlerResult, HandlerRun, OpView, Stop};
 
 #[cfg(test)]
 mod tests;

@@ -1,6 +1,6 @@
 //! `nats pub` and `nats request`.
 
-use windtunnel_engine::client::cli_template::{self, Values};
+use windtunnel_engine::client::cli_template::{self, FunctionValues};
 use windtunnel_engine::client::{Call, CallOutcome, Draft};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
@@ -11,7 +11,7 @@ use windtunnel_text::comma;
 
 use super::message::{header_lines, print_body};
 use super::run::describe_failure;
-use super::{HandlerResult, Invocation, OpView, Run, Stop};
+use super::{HandlerResult, HandlerRun, Invocation, OpView, Stop};
 use crate::echo::COUNT_PLACEHOLDER;
 use crate::format::quoted;
 
@@ -27,7 +27,7 @@ const MAX_FOREGROUND_WAIT: Span = Span::secs(20);
 pub(super) const MAX_PAYLOAD: usize = 1 << 20;
 
 /// `nats pub`
-pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if let Some(wanted) = invocation.number("count").filter(|wanted| *wanted > i64::from(u32::MAX))
     {
         return Err(run.fail(format!("--count can be at most {}, not {wanted}", u32::MAX)));
@@ -70,8 +70,12 @@ pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
         })
     } else {
         let id_suffix = if count > 1 { COUNT_PLACEHOLDER } else { "" };
-        let values =
-            Values { count: COUNT_PLACEHOLDER, id_suffix, now: run.now(), ..Values::default() };
+        let values = FunctionValues {
+            count: COUNT_PLACEHOLDER,
+            id_suffix,
+            now: run.now(),
+            ..FunctionValues::default()
+        };
         send(run, invocation, &|| filled(invocation, &values), count, prints_each)
             .map(|()| sent = count)
     };
@@ -89,13 +93,13 @@ pub(crate) fn publish(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
 /// Publishes messages with one call, and prints a line for each if `prints_each`. `message` is a closure
 /// because the draft may be large, and is not needed each time the handler runs.
 fn send(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
     message: &dyn Fn() -> Draft,
     count: u32,
     prints_each: bool,
 ) -> HandlerResult {
-    let print = |run: &mut Run<'_>, at: Time, n: u32| {
+    let print = |run: &mut HandlerRun<'_>, at: Time, n: u32| {
         if prints_each {
             let numbered = numbered(&message(), n.into());
             let size = numbered.text.len();
@@ -132,11 +136,11 @@ fn send(
 
 /// Prints the acks of a publish of `count` messages, each after `print` has shown its message.
 fn print_acks(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     view: &OpView<'_>,
     count: u32,
     prints_each: bool,
-    print: &dyn Fn(&mut Run<'_>, Time, u32),
+    print: &dyn Fn(&mut HandlerRun<'_>, Time, u32),
 ) -> HandlerResult {
     let ended = view.ended.unwrap_or(view.started);
     let acks: &[Message] = match view.outcome {
@@ -192,7 +196,7 @@ fn describe_ack(ack: &PubAck) -> String {
 }
 
 /// `nats request`
-pub(crate) fn request(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn request(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let raw = invocation.is_on("raw");
     let timeout = invocation.timeout();
     let wanted = invocation.number("replies").unwrap_or(1);
@@ -243,7 +247,7 @@ pub(crate) fn request(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
 }
 
 /// Prints the replies; without an outcome, those received so far.
-fn print_replies(run: &mut Run<'_>, view: &OpView<'_>, replies: &[Message], raw: bool) {
+fn print_replies(run: &mut HandlerRun<'_>, view: &OpView<'_>, replies: &[Message], raw: bool) {
     let ended = view.ended.unwrap_or(view.started);
     let dated: Vec<(Time, &Message)> = if replies.len() > view.received.len() {
         view.reply_times.iter().copied().chain(std::iter::repeat(ended)).zip(replies).collect()
@@ -278,7 +282,7 @@ pub(super) fn draft(invocation: &Invocation) -> Draft {
 }
 
 /// Returns the message of a line with its template functions filled in.
-fn filled(invocation: &Invocation, values: &Values<'_>) -> Draft {
+fn filled(invocation: &Invocation, values: &FunctionValues<'_>) -> Draft {
     let mut message = draft(invocation);
     let mut rng = invocation.rng().fork(values.count);
     let headers = message.headers.iter_mut().map(|(_, value)| value);
@@ -299,7 +303,7 @@ fn filled(invocation: &Invocation, values: &Values<'_>) -> Draft {
 
 /// Returns the n-th message of a line, which is sent at this time.
 fn nth_message(invocation: &Invocation, n: u32, now: Time) -> Draft {
-    filled(invocation, &Values { count: &n.to_string(), now, ..Values::default() })
+    filled(invocation, &FunctionValues { count: &n.to_string(), now, ..FunctionValues::default() })
 }
 
 /// Returns the n-th message of a draft.

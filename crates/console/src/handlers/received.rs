@@ -7,7 +7,7 @@ use windtunnel_engine::nats::time::go_duration;
 
 use super::message::print_received;
 use super::run::describe_failure;
-use super::{HandlerResult, Invocation, OpView, Run, Stop};
+use super::{HandlerResult, HandlerRun, Invocation, OpView, Stop};
 use crate::format::stamp_micro;
 
 /// Returns the number of messages after which to end; `None` without `--count`, or if it is 0.
@@ -27,7 +27,7 @@ impl NumberedMessage<'_> {
     /// Prints it as `nats sub` does, whose subscription began at `start`.
     pub(super) fn print(
         &self,
-        run: &mut Run<'_>,
+        run: &mut HandlerRun<'_>,
         invocation: &Invocation,
         start: Time,
         heading: &str,
@@ -49,7 +49,7 @@ impl NumberedMessage<'_> {
 
 /// Returns the messages with their numbers; adds a hint if the first ones are no longer kept.
 pub(super) fn numbered_messages<'a>(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     view: &'a OpView<'a>,
 ) -> Vec<NumberedMessage<'a>> {
     (dropped_count(run, view) + 1..)
@@ -59,7 +59,7 @@ pub(super) fn numbered_messages<'a>(
 }
 
 /// Returns the number of the first messages that are no longer kept; adds a hint if there are any.
-pub(super) fn dropped_count(run: &mut Run<'_>, view: &OpView<'_>) -> u64 {
+pub(super) fn dropped_count(run: &mut HandlerRun<'_>, view: &OpView<'_>) -> u64 {
     let dropped = view.received_total.saturating_sub(view.received.len() as u64);
     match dropped {
         0 => {}
@@ -70,7 +70,7 @@ pub(super) fn dropped_count(run: &mut Run<'_>, view: &OpView<'_>) -> u64 {
 }
 
 /// Ends the handler of a subscription when the subscription has ended.
-pub(super) fn end_with_subscription(run: &mut Run<'_>, view: &OpView<'_>) -> HandlerResult {
+pub(super) fn end_with_subscription(run: &mut HandlerRun<'_>, view: &OpView<'_>) -> HandlerResult {
     match view.outcome {
         None => Err(Stop::Waiting),
         Some(CallOutcome::Ended { .. } | CallOutcome::Sent { .. }) => Ok(()),

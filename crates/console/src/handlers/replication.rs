@@ -4,7 +4,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{SourceInfo, StreamInfo};
 use windtunnel_text::comma;
 
-use super::Run;
+use super::HandlerRun;
 use super::show::transform_text;
 use crate::format::duration;
 use crate::table::{Cell, Table};
@@ -21,7 +21,7 @@ const HEADERS: [&str; 8] = [
 ];
 
 /// Prints the table, if any of the streams is a mirror or has sources.
-pub(super) fn print_report(run: &mut Run<'_>, streams: &[StreamInfo], raw: bool) {
+pub(super) fn print_report(run: &mut HandlerRun<'_>, streams: &[StreamInfo], raw: bool) {
     let mut table = Table::new("Replication Report", &HEADERS);
     for info in streams {
         let mirror = info.mirror.iter().map(|mirror| ("Mirror", mirror));

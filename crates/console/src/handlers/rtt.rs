@@ -4,14 +4,14 @@ use serde::Serialize;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::nats::time::go_duration;
 
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 
 /// The most round trips for one line: a client remembers only its latest operations.
 const MAX_ROUND_TRIPS: u64 = 100;
 const DEFAULT_ROUND_TRIPS: u64 = 5;
 
 /// `nats rtt`
-pub(crate) fn rtt(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn rtt(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     #[derive(Serialize)]
     struct Measured<'a> {
         url: &'a str,

@@ -68,7 +68,7 @@ pub(crate) struct OpView<'a> {
 
 /// A running handler.
 #[derive(Debug)]
-pub(crate) struct Run<'a> {
+pub(crate) struct HandlerRun<'a> {
     invocation: &'a Invocation,
     ops: &'a [OpView<'a>],
     /// The number of `ops` that the handler has reached.
@@ -83,7 +83,7 @@ pub(crate) struct Run<'a> {
     pub(crate) questions: Vec<Question>,
 }
 
-impl<'a> Run<'a> {
+impl<'a> HandlerRun<'a> {
     /// Creates a handler that began at this time, with its operations so far.
     pub(crate) fn new(invocation: &'a Invocation, ops: &'a [OpView<'a>], at: Time) -> Self {
         let lines = invocation.circumstances.notes.iter().map(Line::hint).collect();

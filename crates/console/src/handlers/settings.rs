@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use windtunnel_engine::nats::go_json;
 
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::question::{Purpose, Question};
 
 /// Returns the question for a setting that is asked for only if the user declines the defaults.
@@ -84,7 +84,7 @@ fn questions(
 /// Returns the configuration in the file of `--config`, if the line has that flag. The file may also hold
 /// the whole output of `info --json`.
 pub(super) fn from_file<T: DeserializeOwned>(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
 ) -> HandlerResult<Option<T>> {
     let Some(path) = invocation.text("config") else { return Ok(None) };

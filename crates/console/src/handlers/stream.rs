@@ -4,7 +4,7 @@ use windtunnel_engine::nats::api::StreamInfo;
 use windtunnel_engine::nats::api::response::StreamNamesResponse;
 
 use super::run::ApiFailure;
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::format::quoted;
 use crate::question::Question;
 use crate::suggest::nearest;
@@ -14,7 +14,7 @@ use crate::suggest::nearest;
 /// As the real CLI does, it first requests that info; if this fails, it lists all streams to find out whether
 /// the stream is missing or could not answer. `load_error` begins the error message in the latter case.
 pub(super) fn pick(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
     load_error: &str,
 ) -> HandlerResult<StreamInfo> {
@@ -24,7 +24,7 @@ pub(super) fn pick(
 
 /// Like [`pick`], for a given name. `missing_error` begins the error message if there is no such stream.
 pub(super) fn pick_named(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     name: &str,
     missing_error: &str,
     load_error: &str,
@@ -60,7 +60,7 @@ pub(super) fn pick_named(
 
 /// Requests the names of the streams. `context` precedes an error.
 pub(super) fn stream_names(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     context: &str,
     body: &str,
 ) -> HandlerResult<Vec<String>> {
@@ -69,7 +69,10 @@ pub(super) fn stream_names(
 }
 
 /// Requests the info of a stream.
-pub(super) fn info(run: &mut Run<'_>, name: &str) -> HandlerResult<Result<StreamInfo, ApiFailure>> {
+pub(super) fn info(
+    run: &mut HandlerRun<'_>,
+    name: &str,
+) -> HandlerResult<Result<StreamInfo, ApiFailure>> {
     // A name with other characters would change the request's subject; the CLI rejects it, too.
     if !is_token(name) {
         return Ok(Err(ApiFailure::Other(format!("{} is not a valid stream name", quoted(name)))));
@@ -84,12 +87,12 @@ pub(super) fn is_token(name: &str) -> bool {
 }
 
 /// Asks for confirmation with this text, unless the line has `--force`.
-pub(super) fn confirm(run: &mut Run<'_>, text: &str) -> HandlerResult {
+pub(super) fn confirm(run: &mut HandlerRun<'_>, text: &str) -> HandlerResult {
     run.confirm("could not obtain confirmation: ", text)
 }
 
 /// Asks for one of the buckets whose streams have this prefix, if there is someone to ask.
-pub(super) fn select_bucket(run: &mut Run<'_>, prefix: &str) -> HandlerResult {
+pub(super) fn select_bucket(run: &mut HandlerRun<'_>, prefix: &str) -> HandlerResult {
     if !run.has_terminal() {
         return Ok(());
     }
@@ -101,7 +104,7 @@ pub(super) fn select_bucket(run: &mut Run<'_>, prefix: &str) -> HandlerResult {
 
 /// Asks for the stream and the sequence of a message, if a line lacks them and there is someone to ask.
 pub(super) fn ask_for_message(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
     text: &str,
 ) -> HandlerResult {

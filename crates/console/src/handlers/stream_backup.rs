@@ -8,12 +8,12 @@ use windtunnel_text::comma;
 
 use super::show::{self, Detail};
 use super::stream::{info, pick};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::echo::LineBuilder;
 use crate::format::{ibytes, quoted};
 
 /// `nats stream backup`
-pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn backup(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
     let directory = invocation.word(1);
@@ -53,7 +53,7 @@ pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 }
 
 /// `nats stream restore`
-pub(crate) fn restore(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn restore(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let directory = invocation.word(0);
     let Some(name) = &invocation.circumstances.stream_in_backup else {
         let stop = run.fail(format!("path '{directory}' does not exist"));

@@ -10,12 +10,12 @@ use super::differences::print_differences;
 use super::settings::{from_file, stream_questions};
 use super::show::Detail;
 use super::stream::{ask_for_message, confirm, info, is_token, pick};
-use super::{HandlerResult, Invocation, Run, show};
+use super::{HandlerResult, HandlerRun, Invocation, show};
 use crate::echo::LineBuilder;
 use crate::format::pretty_json;
 
 /// `nats stream add`
-pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn add(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if let Some(mut config) = from_file::<StreamConfig>(run, invocation)? {
         config.metadata.retain(|name, _| !name.starts_with("_nats."));
         config.name = invocation.arg(0).map_or(config.name, str::to_owned);
@@ -35,7 +35,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats stream copy`
-pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn copy(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let source = pick(run, invocation, "could not request Stream configuration")?;
     let mut config = StreamConfig::clone(&source.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
@@ -44,7 +44,11 @@ pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// Creates a stream with a configuration, changed according to the flags, and shows it.
-fn create(run: &mut Run<'_>, invocation: &Invocation, mut config: StreamConfig) -> HandlerResult {
+fn create(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+    mut config: StreamConfig,
+) -> HandlerResult {
     if !is_token(&config.name) {
         let quoted = crate::format::quoted(&config.name);
         return Err(
@@ -65,7 +69,7 @@ fn create(run: &mut Run<'_>, invocation: &Invocation, mut config: StreamConfig) 
 }
 
 /// `nats stream edit`
-pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn edit(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not request Stream configuration")?;
     let name = stream.config.name.as_str();
     let mut old = StreamConfig::clone(&stream.config);
@@ -89,7 +93,7 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// `nats stream seal`
-pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn seal(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not seal Stream")?;
     confirm(run, &format!("Really seal Stream {} permanently", stream.config.name))?;
     let mut config = StreamConfig::clone(&stream.config);
@@ -101,7 +105,7 @@ pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// `nats stream rm`
-pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn rm(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if !invocation.is_on("force") {
         let stream = pick(run, invocation, "could not remove Stream")?;
         return confirm(run, &format!("Really delete Stream {}", stream.config.name));
@@ -115,7 +119,7 @@ pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats stream purge`
-pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn purge(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     #[derive(Serialize)]
     struct Body<'a> {
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -146,7 +150,7 @@ pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// `nats stream rmm`
-pub(crate) fn rmm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn rmm(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     ask_for_message(run, invocation, "Message Sequence to remove")?;
     let Some(seq) = invocation.word(1).parse::<u64>().ok().filter(|seq| *seq > 0) else {
         let stop = run.fail("positive message ID required");
@@ -165,14 +169,23 @@ pub(crate) fn rmm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// Sends a new configuration, and then requests the stream's info. `context` precedes an error.
-fn update(run: &mut Run<'_>, context: &str, config: &StreamConfig) -> HandlerResult<StreamInfo> {
+fn update(
+    run: &mut HandlerRun<'_>,
+    context: &str,
+    config: &StreamConfig,
+) -> HandlerResult<StreamInfo> {
     let name = &config.name;
     run.api::<StreamInfo>(context, &format!("STREAM.UPDATE.{name}"), to_json_text(config))?;
     let current = info(run, name)?;
     run.check("", current)
 }
 
-fn print_info(run: &mut Run<'_>, invocation: &Invocation, info: &StreamInfo, detail: Detail) {
+fn print_info(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+    info: &StreamInfo,
+    detail: Detail,
+) {
     if invocation.is_on("json") {
         run.print_all(pretty_json(info));
     } else {

@@ -7,12 +7,12 @@ use windtunnel_text::comma;
 
 use super::stream::{confirm, pick};
 use super::stream_list::{all_streams, table};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::format::pretty_json;
 use crate::table::Table;
 
 /// `nats stream find`
-pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn find(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let mut found = all_streams(run, invocation.text("subject").unwrap_or_default())?;
     found.retain(|info| matches(info, invocation) != invocation.is_on("invert"));
     if invocation.is_on("names") {
@@ -54,7 +54,7 @@ pub(super) fn is_older(min_age: Option<Span>, at: ServerTime, now: ServerTime) -
 }
 
 /// `nats stream gaps`
-pub(crate) fn gaps(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn gaps(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let name = pick(run, invocation, "could not load Stream")?.config.name.clone();
     // The real CLI reads the whole stream; the server's answer has the same information.
     let endpoint = format!("STREAM.INFO.{name}");

@@ -12,7 +12,7 @@ use windtunnel_text::comma;
 
 use super::show::{ago, date, storage};
 use super::stream::{pick, stream_names};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::format::{ibytes, pretty_json};
 use crate::table::{Cell, Table};
 
@@ -25,7 +25,7 @@ struct ListBody<'a> {
 }
 
 /// `nats stream ls`
-pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn ls(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let subject = invocation.text("subject").unwrap_or_default();
     if invocation.is_on("names") {
         let names = stream_names(run, "", &to_json_text(&ListBody { offset: 0, subject }))?;
@@ -69,7 +69,7 @@ pub(super) fn table(title: String, streams: &[StreamInfo], now: Time) -> Vec<Str
 }
 
 /// `nats stream report`
-pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn report(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     run.print("Obtaining Stream stats");
     run.print("");
     let mut streams = all_streams(run, invocation.text("subject").unwrap_or_default())?;
@@ -145,7 +145,7 @@ fn sort_for_report(streams: &mut [StreamInfo], invocation: &Invocation) {
 }
 
 /// `nats stream subjects`
-pub(crate) fn subjects(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn subjects(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
     let filter = invocation.arg(1).unwrap_or(">");
@@ -194,7 +194,10 @@ pub(crate) fn subjects(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRes
 }
 
 /// Returns the info of all streams, smallest first, requested page by page.
-pub(super) fn all_streams(run: &mut Run<'_>, subject: &str) -> HandlerResult<Vec<StreamInfo>> {
+pub(super) fn all_streams(
+    run: &mut HandlerRun<'_>,
+    subject: &str,
+) -> HandlerResult<Vec<StreamInfo>> {
     let mut streams: Vec<StreamInfo> = Vec::new();
     loop {
         let body = to_json_text(&ListBody { offset: streams.len(), subject });
@@ -241,7 +244,7 @@ impl Leaders {
     }
 
     /// Prints the table of leaders per server, if any were counted.
-    pub(super) fn print(&self, run: &mut Run<'_>, what: &str) {
+    pub(super) fn print(&self, run: &mut HandlerRun<'_>, what: &str) {
         let Some(max_groups) = self.0.values().max() else { return };
         let headers = ["Server", "Cluster", what, "Distribution"];
         let mut table = Table::new("RAFT Leader Report", &headers);

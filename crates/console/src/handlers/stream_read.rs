@@ -13,7 +13,7 @@ use super::message::{header_lines, print_body};
 use super::run::ApiFailure;
 use super::show::{Detail, ago, date, stream};
 use super::stream::{ask_for_message, pick};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::echo::LineBuilder;
 use crate::format::{go_time, pretty_json};
 
@@ -35,24 +35,24 @@ struct GetBody<'a> {
 }
 
 /// `nats stream info`
-pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn info(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let detail = if invocation.is_on("state") { Detail::StateOnly } else { Detail::Full };
     print_info(run, invocation, detail)
 }
 
 /// `nats stream state`
-pub(crate) fn state(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn state(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     print_info(run, invocation, Detail::StateOnly)
 }
 
-fn print_info(run: &mut Run<'_>, invocation: &Invocation, detail: Detail) -> HandlerResult {
+fn print_info(run: &mut HandlerRun<'_>, invocation: &Invocation, detail: Detail) -> HandlerResult {
     let info = pick(run, invocation, "could not request Stream info")?;
     run.print_json_or(&info, stream(&info, detail));
     Ok(())
 }
 
 /// `nats stream get`
-pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn get(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let seq = invocation.word(1).parse().unwrap_or(0u64);
     let last_for = invocation.text("last-for").unwrap_or_default();
     if seq == 0 && last_for.is_empty() {
@@ -103,7 +103,7 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats stream view`
-pub(crate) fn view(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn view(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let size = invocation.word(1).parse().unwrap_or(DEFAULT_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
@@ -166,7 +166,7 @@ pub(crate) fn view(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 fn fetch(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     stream: &str,
     request: &GetBody<'_>,
 ) -> HandlerResult<Result<RawMessage, ApiFailure>> {

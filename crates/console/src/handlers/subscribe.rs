@@ -6,11 +6,11 @@ use windtunnel_samples::shell;
 
 use super::message::header_lines;
 use super::received::{NumberedMessage, end_with_subscription, limit, numbered_messages};
-use super::{HandlerResult, Invocation, Run, subscribe_stream};
+use super::{HandlerResult, HandlerRun, Invocation, subscribe_stream};
 use crate::format::quoted;
 
 /// `nats sub`
-pub(crate) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn subscribe(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let subject = invocation.word(0);
     if subject.is_empty() && !invocation.has_flag("stream") {
         let stop = run.fail("subject is required");
@@ -63,7 +63,7 @@ fn heading(message: &Message) -> String {
 }
 
 /// `nats reply`
-pub(crate) fn reply(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn reply(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let subject = invocation.word(0);
     let echoed = invocation.text("command").map(|command| echo_output(run, command)).transpose()?;
     let body = echoed
@@ -97,7 +97,7 @@ pub(crate) fn reply(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// Returns the output of the command of `nats reply`, with its templates.
-fn echo_output(run: &mut Run<'_>, command: &str) -> HandlerResult<String> {
+fn echo_output(run: &mut HandlerRun<'_>, command: &str) -> HandlerResult<String> {
     match shell::split(command).unwrap_or_default().split_first() {
         Some((program, words)) if program == "echo" => Ok(words.join(" ") + "\n"),
         _ => {

@@ -9,7 +9,7 @@ use windtunnel_engine::nats::time::{parse_rfc3339, utc, utc_unix};
 use super::received::{NumberedMessage, end_with_subscription, limit, numbered_messages};
 use super::run::describe_failure;
 use super::stream::stream_names;
-use super::{HandlerResult, Invocation, Run, consumer, stream};
+use super::{HandlerResult, HandlerRun, Invocation, consumer, stream};
 use crate::echo::LineBuilder;
 use crate::format::{date_time, quoted};
 
@@ -25,7 +25,7 @@ const MAX_DIRECT_GETS: u64 = 200;
 const NOT_FOUND: u16 = 404;
 
 /// Reads the stream that the line names, or the one that stores its subject.
-pub(super) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(super) fn subscribe(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let durable = invocation.text("durable");
     if durable.is_some() && invocation.arg(0).is_some() {
         return Err(run.fail("cannot specify both subjects and a durable consumer"));
@@ -65,7 +65,7 @@ pub(super) fn subscribe(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
     end_with_subscription(run, view)
 }
 
-fn stream_name(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<String> {
+fn stream_name(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult<String> {
     if let Some(name) = invocation.text("stream") {
         return Ok(name.to_owned());
     }
@@ -90,14 +90,18 @@ fn start(invocation: &Invocation) -> Deliver {
     }
 }
 
-fn announce(run: &mut Run<'_>, invocation: &Invocation, what: &str) {
+fn announce(run: &mut HandlerRun<'_>, invocation: &Invocation, what: &str) {
     if !invocation.is_on("raw") {
         run.log(format!("Subscribing to {what}"));
     }
 }
 
 /// Returns the call that reads a stream without acknowledgements.
-fn own_consumer(run: &mut Run<'_>, invocation: &Invocation, stream: String) -> HandlerResult<Call> {
+fn own_consumer(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+    stream: String,
+) -> HandlerResult<Call> {
     let deliver = start(invocation);
     if invocation.is_on("terminate-at-end") {
         let info = stream::info(run, &stream)?;
@@ -127,7 +131,7 @@ fn own_consumer(run: &mut Run<'_>, invocation: &Invocation, stream: String) -> H
 /// Returns the call that reads an existing consumer. As in the CLI, the ack policy decides about acks,
 /// whatever `--ack` says.
 fn named_consumer(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
     stream: String,
     name: &str,
@@ -170,7 +174,7 @@ fn named_consumer(
 }
 
 /// Lets the next command of a block wait for this one, unless no message is there to end it.
-fn expect_end(run: &mut Run<'_>, has_messages: bool) {
+fn expect_end(run: &mut HandlerRun<'_>, has_messages: bool) {
     if has_messages {
         run.listens = Some(false);
     } else {
@@ -182,7 +186,7 @@ fn expect_end(run: &mut Run<'_>, has_messages: bool) {
 }
 
 /// Reads one message after the other, without a consumer.
-fn get_directly(run: &mut Run<'_>, invocation: &Invocation, stream: &str) -> HandlerResult {
+fn get_directly(run: &mut HandlerRun<'_>, invocation: &Invocation, stream: &str) -> HandlerResult {
     let info = stream::info(run, stream)?;
     let info = run.check("", info)?;
     if !info.config.allow_direct {

@@ -9,7 +9,7 @@ use windtunnel_engine::nats::{TRACE_DEST, TRACE_HOP, TRACE_ONLY};
 
 use super::publish::draft;
 use super::run::describe_failure;
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::columns::Columns;
 use crate::format::quoted;
 
@@ -30,7 +30,7 @@ const CLIENT: u64 = 0;
 const JETSTREAM: u64 = 5;
 
 /// `nats trace`
-pub(crate) fn trace(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn trace(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let subject = invocation.word(0);
     let deliver = invocation.is_on("deliver");
     let how = if deliver { " with delivery to the final destination" } else { "" };
@@ -132,7 +132,7 @@ fn is_complete(traces: &[Value]) -> bool {
 
 /// A trace being printed.
 struct TracePrinter<'r, 'a> {
-    run: &'r mut Run<'a>,
+    run: &'r mut HandlerRun<'a>,
     traces: &'r [Value],
     /// The indexes of the traces printed so far. None is printed twice, because forged traces could form a
     /// cycle.

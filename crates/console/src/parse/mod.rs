@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::commands::{
-    CREDENTIALS, Command, Flag, IGNORED_CONNECTION_FLAGS, Kind, NATS, instead_of_command,
+    ArgumentKind, CREDENTIALS, Command, Flag, IGNORED_CONNECTION_FLAGS, NATS, instead_of_command,
     instead_of_flag, real,
 };
 use super::handlers::{Invocation, Verb};
@@ -134,7 +134,8 @@ impl Parser {
     fn parse_word(&mut self, word: &str) -> Result<(), UsageError> {
         let command = self.command();
         if command.subs.is_empty() {
-            let rest_of_line = command.args.last().filter(|last| last.kind == Kind::Condition);
+            let rest_of_line =
+                command.args.last().filter(|last| last.kind == ArgumentKind::Condition);
             let Some(arg) = command.args.get(self.args.len()).or(rest_of_line) else {
                 if self.path() == ["sub"] {
                     let instead = "use a wildcard, or another 'nats sub'";
@@ -180,9 +181,9 @@ impl Parser {
             return self.parse_flag(flag, value, rest);
         }
         let negated = name.strip_prefix("no-");
-        if let Some(flag) = negated
-            .and_then(|name| self.find(|flag| flag.name == name && flag.kind == Kind::Negatable))
-        {
+        if let Some(flag) = negated.and_then(|name| {
+            self.find(|flag| flag.name == name && flag.kind == ArgumentKind::Negatable)
+        }) {
             return match value {
                 None => self.set(flag, "false"),
                 Some(_) => Err(UsageError::SwitchValue { flag: format!("--no-{}", flag.name) }),
@@ -244,7 +245,7 @@ impl Parser {
             self.help |= flag.name == "help";
             return match value {
                 None | Some("true") => self.set(flag, "true"),
-                Some("false") if flag.kind == Kind::Negatable => self.set(flag, "false"),
+                Some("false") if flag.kind == ArgumentKind::Negatable => self.set(flag, "false"),
                 Some(_) => Err(UsageError::SwitchValue { flag: format!("--{}", flag.name) }),
             };
         }
@@ -344,7 +345,7 @@ fn domain_of_prefix(prefix: &str) -> Result<Option<&str>, UsageError> {
     match prefix.split_terminator('.').collect::<Vec<_>>()[..] {
         ["$JS", "API"] => Ok(None),
         ["$JS", domain, "API"] => {
-            check(Kind::Token, domain, || "the domain in --js-api-prefix".to_owned())?;
+            check(ArgumentKind::Token, domain, || "the domain in --js-api-prefix".to_owned())?;
             Ok(Some(domain))
         }
         _ => Err(UsageError::NotSimulated {

@@ -23,13 +23,13 @@ mod progress;
 mod terminal;
 
 pub use commands::command_for;
-pub(super) use terminal::{Label, base_name, new_file};
+pub(super) use terminal::{EntryLabel, base_name, new_file};
 
 use super::complete::{Completion, complete};
 use super::contexts::Contexts;
 
 use super::entry::{CommandState, ConsoleEntry, EarlierWork, EntryKind, IssuedOp, Output};
-use super::facts::Facts;
+use super::facts::WorldNames;
 use super::handlers::{Invocation, Verb};
 use super::line::Line;
 use super::parse::{Parsed, parse};
@@ -103,7 +103,7 @@ impl Session {
     /// Returns the possible completions of a line.
     pub fn complete(&self, line: &str, world: &World) -> Completion {
         let files = self.files.iter().map(|file| file.name.clone()).collect();
-        complete(line, &Facts { files, ..world_facts::facts(world) })
+        complete(line, &WorldNames { files, ..world_facts::facts(world) })
     }
 
     /// Adds a file that lines can name. It replaces one of the same name.

@@ -6,9 +6,9 @@ use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::world::{Input, World};
 
 use super::Session;
-use crate::entry::{CommandState, ConsoleEntry, EntryKind, IssuedOp, Output, Progress};
+use crate::entry::{CommandProgress, CommandState, ConsoleEntry, EntryKind, IssuedOp, Output};
 use crate::handlers::publish::MAX_LISTED_MESSAGES;
-use crate::handlers::{Invocation, OpView, Run, Stop, Verb};
+use crate::handlers::{HandlerRun, Invocation, OpView, Stop, Verb};
 use crate::line::Line;
 use crate::{meta_leader, world_facts};
 
@@ -52,7 +52,7 @@ impl Session {
         let mut ops = Vec::<IssuedOp>::new();
         let mut views = Vec::new();
         loop {
-            let mut run = Run::new(invocation, &views, world.now());
+            let mut run = HandlerRun::new(invocation, &views, world.now());
             let call = match run.execute() {
                 Err(Stop::Issue(call, _)) => *call,
                 result => {
@@ -222,14 +222,14 @@ impl Session {
         if !entry.is_visible_at(world.position()) {
             return None;
         }
-        let Progress { output, wakes_at } = self.advance(entry, world);
+        let CommandProgress { output, wakes_at } = self.advance(entry, world);
         wakes_at.map(|_| Output { state: CommandState::Done, next: None, ..output })
     }
 
     /// Runs the handler of an entry as far as possible.
-    fn advance(&self, entry: &ConsoleEntry, world: &World) -> Progress {
+    fn advance(&self, entry: &ConsoleEntry, world: &World) -> CommandProgress {
         let EntryKind::Handler { invocation, ops, is_echo, .. } = &entry.kind else {
-            return Progress { output: self.render(entry, world), wakes_at: None };
+            return CommandProgress { output: self.render(entry, world), wakes_at: None };
         };
         if let Some(old_leader) = &invocation.circumstances.old_meta_leader {
             return meta_leader::progress(invocation, old_leader, entry.at, world);
@@ -258,7 +258,7 @@ impl Session {
                 views.push(world_facts::view(world, process, issued, record));
             }
         }
-        let mut run = Run::new(invocation, &views, entry.at);
+        let mut run = HandlerRun::new(invocation, &views, entry.at);
         run.skipped = skipped;
         let result = run.execute();
         let all_used = run.used == ops.len();
@@ -294,7 +294,7 @@ impl Session {
             CallOutcome::NoResponders => Some(NO_RESPONDERS),
             other => Some(other.error()?.err_code),
         });
-        Progress { output: Output { lines, state, err_code, next, questions }, wakes_at }
+        CommandProgress { output: Output { lines, state, err_code, next, questions }, wakes_at }
     }
 }
 

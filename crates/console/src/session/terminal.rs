@@ -19,7 +19,7 @@ const MAX_WRITTEN_BYTES: u64 = 16 << 20;
 
 /// The text that an entry shows above its output.
 #[derive(Debug)]
-pub(crate) enum Label {
+pub(crate) enum EntryLabel {
     /// A command as it was typed.
     Command(String),
     /// A question with its answer.
@@ -33,7 +33,7 @@ impl Session {
     /// questions only if `earlier` is `Some`; before its first question, that work is empty.
     pub(crate) fn enter_as(
         &mut self,
-        label: Label,
+        label: EntryLabel,
         line: &str,
         earlier: Option<EarlierWork>,
         world: &World,
@@ -52,17 +52,17 @@ impl Session {
     }
 
     /// Adds an entry that only prints.
-    pub(crate) fn print(&mut self, label: Label, lines: Vec<Line>, world: &World) {
+    pub(crate) fn print(&mut self, label: EntryLabel, lines: Vec<Line>, world: &World) {
         self.push_entry("", self.client.clone(), EntryKind::printed(lines), Vec::new(), world);
         self.label_last(label);
     }
 
-    fn label_last(&mut self, label: Label) {
+    fn label_last(&mut self, label: EntryLabel) {
         let Some(entry) = self.entries.last_mut() else { return };
         (entry.line, entry.is_answer) = match label {
-            Label::Command(text) => (text, false),
-            Label::Answer(text) => (text, true),
-            Label::Nothing => (String::new(), false),
+            EntryLabel::Command(text) => (text, false),
+            EntryLabel::Answer(text) => (text, true),
+            EntryLabel::Nothing => (String::new(), false),
         };
     }
 

@@ -28,16 +28,16 @@ pub(super) struct Command {
     /// The words before `nats` that would start it elsewhere, such as `docker exec box`; mostly none.
     pub(super) wrapper: String,
     /// Its standard input.
-    pub(super) input: Option<Source>,
+    pub(super) input: Option<StandardInput>,
     /// The file for its standard output.
-    pub(super) output: Option<Target>,
+    pub(super) output: Option<OutputFile>,
     /// The part of it that needs a real shell, if any.
     pub(super) unsupported: Option<Unsupported>,
 }
 
 /// The standard input of a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Source {
+pub(super) enum StandardInput {
     /// `< path`
     File(String),
     /// A here-document: the lines after `<<END`.
@@ -46,7 +46,7 @@ pub(super) enum Source {
 
 /// The file after `>` or `>>`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Target {
+pub(super) struct OutputFile {
     pub(super) path: String,
     pub(super) appends: bool,
 }
@@ -248,14 +248,14 @@ fn command(tokens: &[Token], lines: &mut Lines<'_>) -> Command {
             };
             let path = shell::split(name).map_or_else(|| name.to_owned(), |words| words.concat());
             match sign {
-                "<" => command.input = Some(Source::File(path)),
+                "<" => command.input = Some(StandardInput::File(path)),
                 "<<" | "<<-" => {
                     let text = lines.take_while(|line| line.trim() != path);
                     command.input =
-                        Some(Source::Text(text.flat_map(|line| [line, "\n"]).collect()));
+                        Some(StandardInput::Text(text.flat_map(|line| [line, "\n"]).collect()));
                 }
                 _ if sign == "2>" || path == "/dev/null" => {}
-                _ => command.output = Some(Target { path, appends: sign == ">>" }),
+                _ => command.output = Some(OutputFile { path, appends: sign == ">>" }),
             }
         }
         command.programs.push(kept.join(" "));

@@ -20,7 +20,7 @@ use super::entry::{CommandState, EarlierWork};
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, is_yes};
-use super::session::{Label, Session, base_name, new_file};
+use super::session::{EntryLabel, Session, base_name, new_file};
 use block::Command;
 use programs::{Plan, is_filter, plan, print};
 
@@ -135,14 +135,14 @@ impl Terminal {
                     "{} is now available in the console. Use it like this: `{example}`",
                     file.name
                 );
-                session.print(Label::Nothing, vec![Line::hint(hint)], world);
+                session.print(EntryLabel::Nothing, vec![Line::hint(hint)], world);
             }
         }
     }
 
     /// Drops the command that asks and those that wait, like Ctrl+C. Returns true if one was asking.
     pub fn cancel(&mut self, session: &mut Session, world: &World) -> bool {
-        let asked = self.question().map(|question| Label::Answer(question.text.clone()));
+        let asked = self.question().map(|question| EntryLabel::Answer(question.text.clone()));
         let was_asking = asked.is_some();
         let text = match self.waiting.len() {
             0 if !was_asking => return false,
@@ -150,7 +150,7 @@ impl Terminal {
             1 => "Cancelled. One more command was not run.".to_owned(),
             more => format!("Cancelled. {more} more commands were not run."),
         };
-        session.print(asked.unwrap_or(Label::Nothing), vec![Line::hint(text)], world);
+        session.print(asked.unwrap_or(EntryLabel::Nothing), vec![Line::hint(text)], world);
         *self = Self::default();
         was_asking
     }
@@ -189,7 +189,7 @@ impl Terminal {
                 ];
                 let hints: Vec<Line> = hints.into_iter().flatten().map(Line::hint).collect();
                 if !hints.is_empty() {
-                    session.print(Label::Nothing, hints, world);
+                    session.print(EntryLabel::Nothing, hints, world);
                 }
             }
         }
@@ -204,10 +204,10 @@ impl Terminal {
         }
         self.is_detached = false;
         let (command, label) = match self.current.take() {
-            Some((command, Phase::Answered(answer))) => (command, Label::Answer(answer)),
+            Some((command, Phase::Answered(answer))) => (command, EntryLabel::Answer(answer)),
             _ => {
                 let Some(command) = self.waiting.pop_front() else { return Vec::new() };
-                let label = Label::Command(command.text.clone());
+                let label = EntryLabel::Command(command.text.clone());
                 self.earlier = EarlierWork::default();
                 // `&&` after a failure, or `||` after a success.
                 let is_skipped = command.needs_success == Some(self.has_failed);
@@ -224,7 +224,7 @@ impl Terminal {
         self.has_failed = false;
         match plan(&command, session) {
             Plan::Enter(line, notes) => {
-                let is_first = matches!(label, Label::Command(_));
+                let is_first = matches!(label, EntryLabel::Command(_));
                 // No one would notice a question from the background.
                 let earlier = (!command.in_background).then(|| self.earlier.clone());
                 let inputs = session.enter_as(label, &line, earlier, world);
@@ -233,7 +233,7 @@ impl Terminal {
                 self.current =
                     entry.map(|it| (command, Phase::Running(it.position, it.line.clone())));
                 if is_first && !notes.is_empty() {
-                    session.print(Label::Nothing, notes, world);
+                    session.print(EntryLabel::Nothing, notes, world);
                 }
                 return inputs;
             }
@@ -267,7 +267,8 @@ impl Terminal {
         let asking_program = command.programs.iter_mut().rfind(|program| !is_filter(program));
         let (Some(question), Some(line)) = (questions.front(), asking_program) else { return };
         let show = |answer: &str| format!("{}: {answer}", question.text);
-        let mut reject = |why| session.print(Label::Answer(show(typed.trim())), vec![why], world);
+        let mut reject =
+            |why| session.print(EntryLabel::Answer(show(typed.trim())), vec![why], world);
         let answer = match question.read(typed) {
             Ok(answer) => answer,
             Err(why) => return reject(Line::hint(why)),
@@ -293,7 +294,11 @@ impl Terminal {
         let mut shown = show(&answer);
         match &question.purpose {
             Purpose::Confirmation if !is_yes(&answer) => {
-                session.print(Label::Answer(shown), vec![Line::hint("Nothing was done.")], world);
+                session.print(
+                    EntryLabel::Answer(shown),
+                    vec![Line::hint("Nothing was done.")],
+                    world,
+                );
                 return self.current = None;
             }
             Purpose::Confirmation => self.earlier.is_confirmed = true,
@@ -308,7 +313,7 @@ impl Terminal {
         if questions.is_empty() {
             *phase = Phase::Answered(shown);
         } else {
-            session.print(Label::Answer(shown), Vec::new(), world);
+            session.print(EntryLabel::Answer(shown), Vec::new(), world);
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::session::{Session, new_file};
 use windtunnel_engine::client::object::File;
 use windtunnel_samples::shell;
 
-use super::block::{Command, Source, Unsupported};
+use super::block::{Command, StandardInput, Unsupported};
 use super::shell_hints;
 
 /// The largest file that is printed or becomes part of a line, in bytes: a server's default `max_payload`.
@@ -121,8 +121,8 @@ pub(super) fn is_filter(program: &str) -> bool {
 fn plan_pipe(command: &Command, programs: &[String], session: &Session) -> Plan {
     let mut input = match &command.input {
         None => None,
-        Some(Source::Text(text)) => Some(new_file("", text.clone())),
-        Some(Source::File(path)) => match session.file(path) {
+        Some(StandardInput::Text(text)) => Some(new_file("", text.clone())),
+        Some(StandardInput::File(path)) => match session.file(path) {
             Some(file) => Some(Arc::clone(file)),
             None => return Plan::Missing(path.clone()),
         },

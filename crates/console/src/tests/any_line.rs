@@ -1,7 +1,7 @@
 //! Every command with random arguments and flags: each line prints something and ends, and nothing panics.
 
 use super::*;
-use crate::commands::{Kind, NATS};
+use crate::commands::{ArgumentKind, NATS};
 use crate::{LineKind, parse};
 use windtunnel_engine::kernel::Rng;
 
@@ -10,36 +10,42 @@ fn pick<'w>(rng: &mut Rng, words: &[&'w str]) -> &'w str {
 }
 
 /// Returns a value that may be valid or invalid in the test's world.
-fn random_value(rng: &mut Rng, kind: Kind) -> &'static str {
+fn random_value(rng: &mut Rng, kind: ArgumentKind) -> &'static str {
     let words: &[&str] = match kind {
-        Kind::Number => &["0", "1", "3", "-1", "99"],
-        Kind::Duration => &["200ms", "100ms", "0s", "-1"],
-        Kind::Bytes => &["1", "1KB", "-1"],
-        Kind::OneOf(words) => words,
-        Kind::Header => &["A:b", "Nats-Msg-Id:1"],
-        Kind::Pair => &["a=b", "_nats.x=y"],
-        Kind::Token => &["hub", "a.b"],
-        Kind::Text | Kind::Command | Kind::Origin => {
+        ArgumentKind::Number => &["0", "1", "3", "-1", "99"],
+        ArgumentKind::Duration => &["200ms", "100ms", "0s", "-1"],
+        ArgumentKind::Bytes => &["1", "1KB", "-1"],
+        ArgumentKind::OneOf(words) => words,
+        ArgumentKind::Header => &["A:b", "Nats-Msg-Id:1"],
+        ArgumentKind::Pair => &["a=b", "_nats.x=y"],
+        ArgumentKind::Token => &["hub", "a.b"],
+        ArgumentKind::Text | ArgumentKind::Command | ArgumentKind::Origin => {
             &["hello", "all", "17", "1h", "'a b'", "''", r#"'{"name":"ORDERS"}'"#, "NEW"]
         }
-        Kind::Bucket => &["config", "nope", "a.b"],
-        Kind::Key => &["db.host", "nope", "'>'", "a..b"],
-        Kind::Store => &["FILES", "NOPE", "a.b"],
-        Kind::Object | Kind::File => &["hello.txt", "nope", "''"],
-        Kind::Stream => &["ORDERS", "TASKS", "NOPE", "a.b"],
-        Kind::Consumer => &["worker", "pusher", "nope", "a.b"],
-        Kind::Subject => &["orders.new", "tasks.x", "elsewhere"],
-        Kind::Pattern | Kind::Subjects => &["orders.*", "tasks.x", "'>'", "elsewhere"],
-        Kind::Server => &["n1", "n9"],
-        Kind::Client => &["checkout", "nobody"],
-        Kind::Side => &["us-east/n1", "us-east/n2,us-east/n3", "checkout,nobody", "us-east", ","],
-        Kind::Member(_) | Kind::Machine => &["us-east/n1", "checkout", "leader", "nobody"],
-        Kind::End(_) => &["us-east/n1", "us-east/n2", "checkout", "us-east", "all", "ls"],
-        Kind::Cluster => &["us-east", "mars"],
-        Kind::LedStream => &["ORDERS", "us-east/ORDERS", "NOPE"],
-        Kind::Percent => &["10%", "0", "100%"],
-        Kind::Condition => &["event", "stored", "not", "=="],
-        Kind::Switch | Kind::Negatable => &[""],
+        ArgumentKind::Bucket => &["config", "nope", "a.b"],
+        ArgumentKind::Key => &["db.host", "nope", "'>'", "a..b"],
+        ArgumentKind::Store => &["FILES", "NOPE", "a.b"],
+        ArgumentKind::Object | ArgumentKind::File => &["hello.txt", "nope", "''"],
+        ArgumentKind::Stream => &["ORDERS", "TASKS", "NOPE", "a.b"],
+        ArgumentKind::Consumer => &["worker", "pusher", "nope", "a.b"],
+        ArgumentKind::Subject => &["orders.new", "tasks.x", "elsewhere"],
+        ArgumentKind::Pattern | ArgumentKind::Subjects => {
+            &["orders.*", "tasks.x", "'>'", "elsewhere"]
+        }
+        ArgumentKind::Server => &["n1", "n9"],
+        ArgumentKind::Client => &["checkout", "nobody"],
+        ArgumentKind::Side => {
+            &["us-east/n1", "us-east/n2,us-east/n3", "checkout,nobody", "us-east", ","]
+        }
+        ArgumentKind::Member(_) | ArgumentKind::Machine => {
+            &["us-east/n1", "checkout", "leader", "nobody"]
+        }
+        ArgumentKind::End(_) => &["us-east/n1", "us-east/n2", "checkout", "us-east", "all", "ls"],
+        ArgumentKind::Cluster => &["us-east", "mars"],
+        ArgumentKind::LedStream => &["ORDERS", "us-east/ORDERS", "NOPE"],
+        ArgumentKind::Percent => &["10%", "0", "100%"],
+        ArgumentKind::Condition => &["event", "stored", "not", "=="],
+        ArgumentKind::Switch | ArgumentKind::Negatable => &[""],
     };
     pick(rng, words)
 }
@@ -59,7 +65,7 @@ fn random_line(rng: &mut Rng, path: &str, command: &Command, flags: &[&'static F
             continue;
         }
         line.push_str(&match flag.kind {
-            Kind::Switch | Kind::Negatable => format!(" --{}", flag.name),
+            ArgumentKind::Switch | ArgumentKind::Negatable => format!(" --{}", flag.name),
             kind => format!(" --{}={}", flag.name, random_value(rng, kind)),
         });
     }
@@ -96,12 +102,16 @@ fn every_random_command_ends_or_listens() {
 }
 
 /// Returns the largest and smallest valid values.
-const fn extremes(kind: Kind) -> &'static [&'static str] {
+const fn extremes(kind: ArgumentKind) -> &'static [&'static str] {
     match kind {
-        Kind::Number => &["9223372036854775807", "-9223372036854775808", "9007199254740992"],
-        Kind::Duration => &["2562047h47m16.854775807s", "1ns"],
-        Kind::Bytes => &["9223372036854775807", "-9223372036854775808", "8388607T"],
-        Kind::Text => &["9223372036854775807", "18446744073709551615", "4294967296,1", "2562047h"],
+        ArgumentKind::Number => {
+            &["9223372036854775807", "-9223372036854775808", "9007199254740992"]
+        }
+        ArgumentKind::Duration => &["2562047h47m16.854775807s", "1ns"],
+        ArgumentKind::Bytes => &["9223372036854775807", "-9223372036854775808", "8388607T"],
+        ArgumentKind::Text => {
+            &["9223372036854775807", "18446744073709551615", "4294967296,1", "2562047h"]
+        }
         _ => &[],
     }
 }

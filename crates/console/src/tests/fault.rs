@@ -2,7 +2,7 @@
 
 use super::mirrors::two_regions;
 use super::*;
-use crate::Change;
+use crate::WorldChange;
 use crate::echo::echo;
 use windtunnel_engine::kernel::{ProcState, Ratio};
 use windtunnel_engine::world::faults::{CRASH, Example, FAULTS, LOSE_DISK};
@@ -103,7 +103,9 @@ fn every_fault_does_what_its_examples_say() {
             console.wait(Span::secs(2));
             let line = format!("fault {command}");
             let read = parsed(&line);
-            let Some(Ok(Change::Input(input))) = Change::read(&read) else { panic!("{line}") };
+            let Some(Ok(WorldChange::Input(input))) = WorldChange::read(&read) else {
+                panic!("{line}")
+            };
             assert_eq!(serde_json::to_string(&input).unwrap(), *json);
             assert_eq!(serde_json::from_str::<Input>(json).ok().as_ref(), Some(&input));
             assert_eq!(echo(&input).as_deref(), Some(&*line));

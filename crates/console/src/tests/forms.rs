@@ -1,7 +1,7 @@
 //! A server's error is shown beside the field that it is about.
 
 use crate::Form;
-use crate::facts::Facts;
+use crate::facts::WorldNames;
 
 use super::TestConsole;
 
@@ -12,7 +12,7 @@ fn rejected(
     changed: &str,
     to: &str,
 ) -> Option<&'static str> {
-    let mut form = Form::new(String::new(), line, &Facts::default(), |_| None).expect(line);
+    let mut form = Form::new(String::new(), line, &WorldNames::default(), |_| None).expect(line);
     let field = form.fields.iter_mut().find(|field| field.flag.name == changed).expect(changed);
     to.clone_into(&mut field.value);
     console.enter(&form.line());

@@ -6,7 +6,7 @@ mod remedies;
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::api::limit;
 use windtunnel_engine::nats::subject::matches;
-use windtunnel_engine::world::results::Reason;
+use windtunnel_engine::world::results::OutcomeReason;
 use windtunnel_engine::world::{Obstacle, Outage, World};
 
 use crate::cause::Cause;
@@ -81,7 +81,7 @@ fn after_outage(fact: &Fact, recorded: &Outage, now: &World) -> Advice {
 fn late_answer(fact: &Fact, now: &World) -> Option<String> {
     let event = fact.request.as_ref()?.event;
     match now.traffic_of(fact.app)?.requests.iter().find(|it| it.event == event)?.reason {
-        Some(Reason::Late { took: Some(took), .. }) => {
+        Some(OutcomeReason::Late { took: Some(took), .. }) => {
             Some(format!("The reply arrived after {took}."))
         }
         _ => None,

@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
 use windtunnel_engine::nats::api::{ApiError, ConsumerConfig, ConsumerInfo, Refusal, StreamConfig};
 use windtunnel_engine::nats::{Message, go_json};
-use windtunnel_engine::world::results::{Answered, Reason};
+use windtunnel_engine::world::results::{Answered, OutcomeReason};
 
 use super::adjusted::adjusted;
 use super::asked::{Asked, Finding};
@@ -46,7 +46,7 @@ fn broken_rule(error: &ApiError) -> Option<ConsumerReason> {
 
 impl Asked<'_> {
     pub(super) fn api(self, answered: &Answered<'_>, endpoint: Endpoint<'_>) -> Option<Finding> {
-        if let Some(Reason::Refused(error)) = &answered.reason {
+        if let Some(OutcomeReason::Refused(error)) = &answered.reason {
             return self.api_error(answered, endpoint, error);
         }
         let request = &self.request.message;

@@ -1,7 +1,7 @@
 //! A request at an event that decides what comes of it, and the causes that apply to requests of any kind.
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::results::{AtEvent, Progress, Reason, Request};
+use windtunnel_engine::world::results::{AtEvent, OutcomeReason, Request, RequestProgress};
 use windtunnel_engine::world::{Addressee, ClusterId, Obstacle, World};
 
 use crate::cause::Cause;
@@ -74,37 +74,45 @@ impl<'a> Asked<'a> {
 
     /// Returns why the request has not reached its receiver, or its answer has not come in time. Returns
     /// `None` for the decision of a receiver.
-    pub(super) fn loss(self, reason: &Reason) -> Option<Found<Cause>> {
+    pub(super) fn loss(self, reason: &OutcomeReason) -> Option<Found<Cause>> {
         let world = self.world();
         let subject = self.request.message.subject.clone();
         let cause = match reason.clone() {
-            Reason::Obstacle(Obstacle::NoStreamForSubject) => {
+            OutcomeReason::Obstacle(Obstacle::NoStreamForSubject) => {
                 return Some(Found::in_state(self.no_receiver()));
             }
-            Reason::Obstacle(Obstacle::NoAck(stream)) => {
+            OutcomeReason::Obstacle(Obstacle::NoAck(stream)) => {
                 return Some(Found::in_state(self.no_ack(&stream)));
             }
-            Reason::Obstacle(obstacle) => return find::obstacle(world, self.cluster, obstacle),
-            Reason::Dropped { is_answer, reason } => OutageCause::Dropped { is_answer, reason },
-            Reason::Denied { pattern, from, to } => OutageCause::Denied { pattern, from, to },
-            Reason::Disconnected => OutageCause::Disconnected { app: self.app },
-            Reason::Late { waited, .. } => OutageCause::Late { waited },
-            Reason::NoInterestYet { server } => {
+            OutcomeReason::Obstacle(obstacle) => {
+                return find::obstacle(world, self.cluster, obstacle);
+            }
+            OutcomeReason::Dropped { is_answer, reason } => {
+                OutageCause::Dropped { is_answer, reason }
+            }
+            OutcomeReason::Denied { pattern, from, to } => {
+                OutageCause::Denied { pattern, from, to }
+            }
+            OutcomeReason::Disconnected => OutageCause::Disconnected { app: self.app },
+            OutcomeReason::Late { waited, .. } => OutageCause::Late { waited },
+            OutcomeReason::NoInterestYet { server } => {
                 let stream = world.stream_for_subject(self.cluster, &subject);
                 let is_elsewhere =
                     stream.is_some_and(|it| it.jetstream != world.jetstream_of(server));
                 OutageCause::NoInterestYet { server, subject, is_elsewhere }
             }
             // Nothing is known about why this request went unanswered.
-            Reason::Stranded { progress: Progress::Arrived, slow_disk: None, .. } => return None,
-            Reason::Stranded { progress, at, slow_disk } => {
+            OutcomeReason::Stranded {
+                progress: RequestProgress::Arrived, slow_disk: None, ..
+            } => return None,
+            OutcomeReason::Stranded { progress, at, slow_disk } => {
                 OutageCause::Stranded { progress, at, slow_disk }
             }
-            Reason::Refused(_)
-            | Reason::Rejected { .. }
-            | Reason::Duplicate { .. }
-            | Reason::Unwanted { .. }
-            | Reason::PullEnded { .. } => return None,
+            OutcomeReason::Refused(_)
+            | OutcomeReason::Rejected { .. }
+            | OutcomeReason::Duplicate { .. }
+            | OutcomeReason::Unwanted { .. }
+            | OutcomeReason::PullEnded { .. } => return None,
         };
         Some(Found { cause: Cause::Outage(cause), moment: self.request.shown_by })
     }

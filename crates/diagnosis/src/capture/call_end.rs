@@ -6,12 +6,12 @@ use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
 use windtunnel_engine::world::Addressee;
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::results::{AtEvent, CallId, Reason, Request};
+use windtunnel_engine::world::results::{AtEvent, CallId, OutcomeReason, Request};
 
 use super::asked::Asked;
 use crate::cause::Cause;
 use crate::explanation::Found;
-use crate::facts::{Fact, Facts, Role};
+use crate::facts::{Fact, FactRole, Facts};
 use crate::find::{consumer, message, outage, subscription};
 
 /// Returns whether an operation can have failed although all its requests were answered.
@@ -26,7 +26,9 @@ pub(super) const fn has_waited_in_vain(outcome: &CallOutcome) -> bool {
 fn has_failed(request: &Request) -> bool {
     let is_refused = matches!(
         request.reason,
-        Some(Reason::Refused(_) | Reason::Rejected { .. } | Reason::Obstacle(_))
+        Some(
+            OutcomeReason::Refused(_) | OutcomeReason::Rejected { .. } | OutcomeReason::Obstacle(_)
+        )
     );
     request.deliveries == 0
         && (is_refused || request.answer().is_none_or(|it| it.status().is_some()))
@@ -74,7 +76,7 @@ impl Facts {
             };
             if has_failed(request) || answer.is_some() {
                 let fact = request_fact(at, request, answer);
-                return self.add(at, app, call, Role::Failure, fact);
+                return self.add(at, app, call, FactRole::Failure, fact);
             }
             if may_have_waited && consumer::push_consumer_in(request).is_some() {
                 last_reader = Asked::new(at, app, request);
@@ -90,7 +92,7 @@ impl Facts {
                 .or_else(|| subscription::silence(world, app, subscribed?))
                 .or_else(|| reader_cause(last_reader?));
             let fact = found.map(|found| Arc::new(Fact::new(at, app, None, found)));
-            self.add(at, app, call, Role::Failure, fact);
+            self.add(at, app, call, FactRole::Failure, fact);
         }
     }
 }
@@ -106,8 +108,10 @@ fn request_fact(
     let found = match (asked.addressee(), &request.reason) {
         _ if request.given_up.is_none() && answer.is_some() => return answer,
         // A pull request is meant to wait, so the consumer's reason counts even if its status comes late.
-        (Addressee::Pull { .. }, Some(Reason::Late { .. })) if answer.is_some() => return answer,
-        (Addressee::Pull { stream, consumer }, Some(Reason::Stranded { .. })) => {
+        (Addressee::Pull { .. }, Some(OutcomeReason::Late { .. })) if answer.is_some() => {
+            return answer;
+        }
+        (Addressee::Pull { stream, consumer }, Some(OutcomeReason::Stranded { .. })) => {
             let view = at.world().consumer(asked.cluster, stream, consumer)?;
             consumer::empty_wait(at.world(), &view)?
         }

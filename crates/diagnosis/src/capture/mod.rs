@@ -13,13 +13,13 @@ use windtunnel_engine::client;
 use windtunnel_engine::client::user_program::ProgramNote;
 use windtunnel_engine::jetstream::api::Endpoint;
 use windtunnel_engine::server::{self, Frame};
-use windtunnel_engine::world::results::{Answered, AtEvent, CallId, Reason};
+use windtunnel_engine::world::results::{Answered, AtEvent, CallId, OutcomeReason};
 use windtunnel_engine::world::{Addressee, EventKind, Note, World};
 
 use crate::cause::publish::{NotKept, PublishCause};
 use crate::cause::{Cause, refusal};
 use crate::explanation::Found;
-use crate::facts::{Fact, Facts, Role};
+use crate::facts::{Fact, FactRole, Facts};
 use crate::find::subscription;
 use crate::stream_ref::StreamRef;
 use asked::{Asked, Finding};
@@ -52,7 +52,7 @@ impl Facts {
     }
 
     fn add_surprise(&mut self, at: AtEvent<'_>, call: CallId, fact: Arc<Fact>) {
-        let role = if fact.cause.is_idle() { Role::Remark } else { Role::Surprise };
+        let role = if fact.cause.is_idle() { FactRole::Remark } else { FactRole::Surprise };
         self.add(at, fact.app, call, role, Some(fact));
     }
 
@@ -61,8 +61,10 @@ impl Facts {
         let Answered { app, request, .. } = answered;
         let call = request.call?;
         // The routine of applications is too much to look into.
-        let is_routine =
-            matches!(answered.reason, None | Some(Reason::PullEnded { code: 404 | 408, .. }));
+        let is_routine = matches!(
+            answered.reason,
+            None | Some(OutcomeReason::PullEnded { code: 404 | 408, .. })
+        );
         if is_routine && call.is_automatic(at.world(), app) {
             return None;
         }
@@ -73,7 +75,7 @@ impl Facts {
         fact.is_lookup = is_lookup;
         let fact = Arc::new(fact);
         if explains_failure {
-            self.add(at, app, call, Role::Answer(request.event), Some(Arc::clone(&fact)));
+            self.add(at, app, call, FactRole::Answer(request.event), Some(Arc::clone(&fact)));
         }
         if is_surprise {
             self.add_surprise(at, call, fact);

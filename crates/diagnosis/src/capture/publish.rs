@@ -10,7 +10,7 @@ use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::nats::time::parse_go_duration;
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
 use windtunnel_engine::world::results::{
-    Answered, CallId, Reason, RemovalCause, Removed, StreamKey,
+    Answered, CallId, OutcomeReason, RemovalCause, Removed, StreamKey,
 };
 use windtunnel_engine::world::{StreamName, World};
 
@@ -29,17 +29,22 @@ impl Asked<'_> {
         let message = &self.request.message;
         let found = |cause| Found { cause, moment: answered.shown_by };
         let cause = match &answered.reason {
-            Some(Reason::Rejected { stream, error }) => {
+            Some(OutcomeReason::Rejected { stream, error }) => {
                 let cause = rejection(world, stream, error.reason.as_deref()?)?;
                 return Some(Finding::failure(found(Cause::Publish(cause))));
             }
-            Some(Reason::Duplicate { stream, seq }) => Cause::Publish(PublishCause::Duplicate {
-                stream: StreamRef::from_name(world, stream),
-                id: message.header(MSG_ID)?.to_owned(),
-                seq: *seq,
-                window: world.stream(stream.cluster, &stream.name)?.config()?.duplicate_window()?,
-            }),
-            Some(Reason::Unwanted { stream }) => Cause::Publish(PublishCause::NoInterest {
+            Some(OutcomeReason::Duplicate { stream, seq }) => {
+                Cause::Publish(PublishCause::Duplicate {
+                    stream: StreamRef::from_name(world, stream),
+                    id: message.header(MSG_ID)?.to_owned(),
+                    seq: *seq,
+                    window: world
+                        .stream(stream.cluster, &stream.name)?
+                        .config()?
+                        .duplicate_window()?,
+                })
+            }
+            Some(OutcomeReason::Unwanted { stream }) => Cause::Publish(PublishCause::NoInterest {
                 stream: StreamRef::from_name(world, stream),
                 subject: message.subject.to_string(),
             }),

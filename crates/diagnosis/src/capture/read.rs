@@ -4,7 +4,7 @@ use serde_json::Value;
 use windtunnel_engine::jetstream::consumer::PullRefusal;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerInfo, MsgGetRequest};
-use windtunnel_engine::world::results::{Answered, Reason};
+use windtunnel_engine::world::results::{Answered, OutcomeReason};
 use windtunnel_engine::world::{Addressee, StreamView};
 
 use super::asked::{Asked, Finding};
@@ -19,7 +19,9 @@ use crate::stream_ref::StreamRef;
 impl Asked<'_> {
     /// Returns why a consumer ends a pull request.
     pub(super) fn pull(self, answered: &Answered<'_>, stream: &str, name: &str) -> Option<Finding> {
-        let Some(Reason::PullEnded { code, text, refusal }) = &answered.reason else { return None };
+        let Some(OutcomeReason::PullEnded { code, text, refusal }) = &answered.reason else {
+            return None;
+        };
         let world = self.world();
         let view = world.consumer(self.cluster, stream, name);
         let groups =

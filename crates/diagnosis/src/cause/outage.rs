@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{DropReason, ProcId, Span};
 use windtunnel_engine::nats::Subject;
-use windtunnel_engine::world::results::{Past, Progress};
+use windtunnel_engine::world::results::{Past, RequestProgress};
 use windtunnel_engine::world::{Absent, ClusterId, Group, Outage, StreamName};
 use windtunnel_text::{capitalized, list};
 
@@ -26,7 +26,7 @@ pub enum OutageCause {
     /// The server had not heard of the receiver, which may be in another JetStream.
     NoInterestYet { server: ProcId, subject: Subject, is_elsewhere: bool },
     /// The request has stopped at a process.
-    Stranded { progress: Progress, at: ProcId, slow_disk: Option<ProcId> },
+    Stranded { progress: RequestProgress, at: ProcId, slow_disk: Option<ProcId> },
 }
 
 impl OutageCause {
@@ -98,14 +98,16 @@ fn describe_drop(is_answer: bool, reason: DropReason) -> String {
 }
 
 /// Describes a request that has stopped at a process without an answer.
-fn describe_stranded(progress: Progress, process: &str) -> String {
+fn describe_stranded(progress: RequestProgress, process: &str) -> String {
     match progress {
-        Progress::Arrived => format!("The request reached {process}, but the call timed out."),
-        Progress::Proposed => format!(
+        RequestProgress::Arrived => {
+            format!("The request reached {process}, but the call timed out.")
+        }
+        RequestProgress::Proposed => format!(
             "{process} proposed the request to its Raft group, but the call timed out. A proposed request \
              can still take effect."
         ),
-        Progress::Done => {
+        RequestProgress::Done => {
             format!("{process} carried out the request, but no reply reached the caller in time.")
         }
     }

@@ -10,7 +10,7 @@ use crate::stream_ref::StreamRef;
 
 /// The status of a message for one reader, with its description.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Status {
+pub struct ReaderStatus {
     /// The sequence of the message.
     pub seq: u64,
     /// The status.
@@ -39,7 +39,7 @@ pub struct Tally {
     /// The number of messages that the stream has removed lately, and that the reader has missed.
     pub missed_and_gone: u64,
     /// The status that best explains why the reader does not get all messages.
-    pub notable: Option<Status>,
+    pub notable: Option<ReaderStatus>,
     /// True if every message was filtered out or handled normally, so that the counts need no explanation.
     pub is_ordinary: bool,
 }
@@ -63,7 +63,7 @@ pub(crate) const fn label(status: MessageStatus, was_redelivered: bool) -> &'sta
     }
 }
 
-impl Status {
+impl ReaderStatus {
     /// Returns the recorded sentences about why the message was not there for a call that has got nothing.
     /// An ordinary ack needs none.
     pub(super) fn as_reason_for_nothing(&self) -> Option<String> {

@@ -3,7 +3,7 @@
 use windtunnel_console::nearest;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::subject::matches;
-use windtunnel_engine::world::results::{Published, Reason, Subscribed};
+use windtunnel_engine::world::results::{OutcomeReason, PublishedMessage, Subscribed};
 use windtunnel_engine::world::{StreamView, World};
 
 use super::outage;
@@ -27,7 +27,7 @@ pub(crate) fn silence(world: &World, app: ProcId, subscribed: &Subscribed) -> Op
         {
             return Some(outage::cause_of(world, fault));
         }
-        if let Some(Reason::Denied { pattern, from, to }) = published.denied.clone()
+        if let Some(OutcomeReason::Denied { pattern, from, to }) = published.denied.clone()
             && world.cluster_of(from) != world.cluster_of(server)
         {
             let cause = Cause::Outage(OutageCause::Denied { pattern, from, to });
@@ -47,7 +47,7 @@ pub(crate) fn all_subscriptions(world: &World) -> impl Iterator<Item = (ProcId, 
 fn published_since<'a>(
     world: &'a World,
     subscribed: &Subscribed,
-) -> impl Iterator<Item = (ProcId, &'a Published)> {
+) -> impl Iterator<Item = (ProcId, &'a PublishedMessage)> {
     let latest =
         world.apps().filter_map(|app| Some((app, world.traffic_of(app)?.published.as_ref()?)));
     latest.filter(|(_, published)| published.sent > subscribed.since)

@@ -9,7 +9,7 @@ mod tally;
 
 pub use crate::cause::removal::describe_removal;
 pub use crate::cause::status::describe_max_deliver;
-pub use crate::cause::tally::{Status, Tally};
+pub use crate::cause::tally::{ReaderStatus, Tally};
 pub use at_consumer::{DELETED_BEFORE_ACK, is_done_late, is_left_behind};
 pub use reader::status;
 pub(crate) use storage::is_deleted_object;

@@ -7,7 +7,7 @@ use windtunnel_engine::world::{MessageRef, MessageStatus, StreamReader, StreamVi
 use super::at_consumer::{AtConsumer, is_wanted_too_late, should_have_subscriber};
 use super::at_copy::AtCopy;
 use crate::cause::status::describe_redelivery;
-use crate::cause::tally::Status;
+use crate::cause::tally::ReaderStatus;
 
 /// Returns the status of a message of `stream` for one of its readers.
 pub fn status(
@@ -15,9 +15,9 @@ pub fn status(
     stream: &StreamView<'_>,
     message: MessageRef<'_>,
     reader: StreamReader<'_>,
-) -> Status {
+) -> ReaderStatus {
     let status = world.statuses().status(message, reader);
-    let mut found = Status {
+    let mut found = ReaderStatus {
         seq: message.id.seq,
         status,
         text: String::new(),
@@ -28,7 +28,7 @@ pub fn status(
     };
     let view = match reader {
         StreamReader::Copy { stream: copy, source } => {
-            return Status {
+            return ReaderStatus {
                 text: AtCopy { world, message, copy, source }.describe(status),
                 ..found
             };

@@ -12,7 +12,7 @@ const MAX_TEXT_LEN: usize = 2 << 20;
 
 /// The values for the functions in one message.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Values<'a> {
+pub struct FunctionValues<'a> {
     /// The text for `{{Count}}`.
     pub count: &'a str,
     /// The text after each `{{ID}}`. It keeps ids distinct when one filled text is the template of several
@@ -27,7 +27,7 @@ pub struct Values<'a> {
 }
 
 /// Fills in the functions of a text. Unknown ones stay unchanged.
-pub fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> String {
+pub fn fill(text: &str, values: &FunctionValues<'_>, rng: &mut Rng) -> String {
     let mut filled = String::new();
     let mut scanner = Scanner { rest: text };
     while filled.len() < MAX_TEXT_LEN
@@ -50,7 +50,7 @@ pub fn random_bytes(text: &str) -> u64 {
     calls.filter_map(longest).map(u64::from).sum()
 }
 
-fn evaluate(call: &str, values: &Values<'_>, rng: &mut Rng) -> Option<String> {
+fn evaluate(call: &str, values: &FunctionValues<'_>, rng: &mut Rng) -> Option<String> {
     const SECOND: u64 = 1_000_000_000;
     let now = values.now;
     let words: Vec<&str> = call.trim().trim_start_matches('.').split_whitespace().collect();
@@ -86,7 +86,8 @@ mod tests {
 
     #[test]
     fn functions_are_filled_in_and_other_texts_stay() {
-        let values = Values { count: "7", now: Time(1_500_000_000), ..Values::default() };
+        let values =
+            FunctionValues { count: "7", now: Time(1_500_000_000), ..FunctionValues::default() };
         let text =
             "{{ .Cnt }} {{Unix}} {{.TimeStamp}} {{Time}} {{x}} {{Request}} {{Random a 1}} {{ }";
         assert_eq!(
@@ -101,7 +102,7 @@ mod tests {
     #[test]
     fn a_random_text_has_any_length_between_both_ends_but_is_bounded() {
         let mut rng = Rng::new(1);
-        let mut length = |text: &str| fill(text, &Values::default(), &mut rng).len();
+        let mut length = |text: &str| fill(text, &FunctionValues::default(), &mut rng).len();
         let lengths: BTreeSet<usize> = (0..40).map(|_| length("{{ Random 5 3 }}")).collect();
         assert_eq!(lengths, BTreeSet::from([3, 4, 5]));
         assert!(length(&"{{Random 4000000000 4000000000}}".repeat(9)) < 2 * MAX_TEXT_LEN);

@@ -6,7 +6,7 @@ use crate::kernel::ConnId;
 use crate::nats::protocol::{ClientOp, ServerOp, Sid};
 use crate::nats::{Message, Subject};
 
-use super::cli_template::{self, Values};
+use super::cli_template::{self, FunctionValues};
 use super::connection::INBOX;
 use super::open_op::Next;
 use super::publish::is_no_responders;
@@ -216,7 +216,7 @@ impl Client {
                     let count = received.saturating_sub(1).to_string();
                     let request = String::from_utf8_lossy(&payload);
                     let now = op.cx.now();
-                    let values = Values {
+                    let values = FunctionValues {
                         count: &count,
                         id_suffix: "",
                         now,

@@ -143,7 +143,7 @@ pub struct Client {
     /// The messages that series of publishes have left out after a failure.
     abandoned_messages: u64,
     /// Ended steps of calls that their scripts have not handled yet.
-    parts: VecDeque<(EventId, operations::Part)>,
+    parts: VecDeque<(EventId, operations::EndedStep)>,
     /// The buckets and object stores it knows, by their streams, and whether it reads them with direct gets.
     buckets: BTreeMap<String, bool>,
     backups: Backups,
@@ -176,7 +176,7 @@ pub struct OpRecord {
     pub received_bytes: u64,
     /// True if a reader has received all messages that existed when it started.
     pub caught_up: bool,
-    progress: open_op::Progress,
+    progress: open_op::OpProgress,
     states: op_lifecycle::OpStates,
 }
 

@@ -10,8 +10,8 @@ use super::check::check;
 use super::consume::ConsumeState;
 use super::invalid_call::InvalidCall;
 use super::open_op::{Next, OpenOp};
-use super::operations::{Composite, Part};
-use super::transfer::{Backups, Transfer};
+use super::operations::{Composite, EndedStep};
+use super::transfer::{Backups, SnapshotTransfer};
 use super::{API_TIMEOUT, AppEvent, Call, CallOutcome, Client, Context, Note, OpId, OpRecord};
 
 /// The state that only some kinds of operations have.
@@ -20,7 +20,7 @@ pub(super) struct OpStates {
     /// The state of receiving from a consumer.
     pub(super) consuming: Option<Box<ConsumeState>>,
     /// The state of a backup or a restore.
-    pub(super) transfer: Option<Box<Transfer>>,
+    pub(super) transfer: Option<Box<SnapshotTransfer>>,
     /// The state of a call of several steps.
     pub(super) composite: Option<Box<Composite>>,
 }
@@ -137,7 +137,7 @@ impl Client {
                 let payload = answer.payload();
                 return self.begin_answer(cx, id, from, message, payload, wait);
             }
-            Call::Backup { .. } => return Transfer::begin_backup(&mut op),
+            Call::Backup { .. } => return SnapshotTransfer::begin_backup(&mut op),
             Call::Restore { .. } => {
                 states.transfer.get_or_insert_default().begin_restore(&mut op, backups)
             }
@@ -321,7 +321,7 @@ impl Client {
         }
         let note = cx.note(Note::OpEnded { op, outcome: Arc::clone(&outcome) });
         if let Some(parent) = part_of {
-            self.parts.push_back((note, Part { parent, outcome: Some(Arc::clone(&outcome)) }));
+            self.parts.push_back((note, EndedStep { parent, outcome: Some(Arc::clone(&outcome)) }));
         }
         if own {
             self.events.push_back((note, AppEvent::Ended { op, outcome }));

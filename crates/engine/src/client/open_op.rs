@@ -15,7 +15,7 @@ use super::{Call, CallOutcome, Context, OpId, Timer};
 
 /// The requests of an operation, and the replies so far.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Progress {
+pub(super) struct OpProgress {
     /// The subscription it receives on.
     pub(super) sid: Option<Sid>,
     /// The subject on which it waits for a reply.
@@ -43,7 +43,7 @@ pub(super) struct Progress {
     pub(super) waits_for_connection: bool,
 }
 
-impl Progress {
+impl OpProgress {
     /// Returns the index of the expected acknowledgement with this subject. Most come in order, so the search
     /// begins after those that have arrived.
     pub(super) fn find_awaited(&self, subject: &Subject) -> Option<usize> {
@@ -56,7 +56,7 @@ impl Progress {
 pub(super) struct OpenOp<'a> {
     pub(super) id: OpId,
     pub(super) call: &'a Call,
-    pub(super) progress: &'a mut Progress,
+    pub(super) progress: &'a mut OpProgress,
     pub(super) connection: &'a mut Connection,
     pub(super) cx: &'a mut Context<'a>,
 }

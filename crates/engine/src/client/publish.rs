@@ -6,7 +6,7 @@ use crate::kernel::Span;
 use crate::nats::api::ApiError;
 use crate::nats::{Message, NO_RESPONDERS, Subject};
 
-use super::open_op::{Next, OpenOp, Progress};
+use super::open_op::{Next, OpProgress, OpenOp};
 use super::{
     API_TIMEOUT, Behaviour, Call, CallOutcome, Client, Draft, OpId, OpRecord, RETRY_WAIT, Timer,
     Upload,
@@ -63,7 +63,7 @@ impl Client {
     /// Returns whether it waits for a stream's acknowledgement on this subject.
     pub(crate) fn awaits_ack(&self, reply: &Subject) -> bool {
         self.pending.iter().filter_map(|op| self.ops.get(op)).any(|record| {
-            let Progress { reply: own, awaited, .. } = &record.progress;
+            let OpProgress { reply: own, awaited, .. } = &record.progress;
             let publishes = matches!(*record.call, Call::JsPublish { .. } | Call::Upload(_));
             // Searched from the end, as callers ask about a message that was just sent.
             publishes

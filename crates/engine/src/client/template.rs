@@ -9,7 +9,7 @@
 use crate::kernel::Rng;
 
 /// The values for the placeholders of a message.
-pub(crate) struct Values<'a> {
+pub(crate) struct PlaceholderValues<'a> {
     /// Its number, from 1.
     pub count: u64,
     /// The application's name.
@@ -43,7 +43,11 @@ impl<'a> Iterator for Scanner<'a> {
 ///
 /// # Errors
 /// The text names an unknown placeholder, and the valid ones.
-pub(crate) fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
+pub(crate) fn fill(
+    text: &str,
+    values: &PlaceholderValues<'_>,
+    rng: &mut Rng,
+) -> Result<String, String> {
     let mut filled = String::with_capacity(text.len());
     let mut scanner = Scanner { rest: text };
     for Placeholder { before, call } in &mut scanner {
@@ -61,10 +65,10 @@ pub(crate) fn fill(text: &str, values: &Values<'_>, rng: &mut Rng) -> Result<Str
 /// # Errors
 /// As [`fill`].
 pub(crate) fn example(text: &str) -> Result<String, String> {
-    fill(text, &Values { count: 1, name: "app" }, &mut Rng::new(0))
+    fill(text, &PlaceholderValues { count: 1, name: "app" }, &mut Rng::new(0))
 }
 
-fn replace(word: &str, values: &Values<'_>, rng: &mut Rng) -> Result<String, String> {
+fn replace(word: &str, values: &PlaceholderValues<'_>, rng: &mut Rng) -> Result<String, String> {
     let mut parts = word.split_whitespace();
     let name = parts.next().unwrap_or_default();
     let arguments: Vec<&str> = parts.collect();
@@ -105,7 +109,8 @@ mod tests {
     fn placeholders_are_replaced_for_each_message() {
         let mut rng = Rng::new(1);
         let mut text = |template: &str, count| {
-            fill(template, &Values { count, name: "shop" }, &mut rng).expect("a good template")
+            fill(template, &PlaceholderValues { count, name: "shop" }, &mut rng)
+                .expect("a good template")
         };
         assert_eq!(text("orders.{{Cycle us eu}}.{{Count}}", 1), "orders.us.1");
         assert_eq!(text("orders.{{Cycle us eu}}.{{ Count }}", 2), "orders.eu.2");

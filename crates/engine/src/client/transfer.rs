@@ -42,7 +42,7 @@ impl BackupFiles {
 
 /// The state of a backup or a restore.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Transfer {
+pub(super) struct SnapshotTransfer {
     /// The answer that started it.
     begun: Option<Message>,
     /// For a backup: the chunks received so far.
@@ -60,7 +60,7 @@ pub(super) struct Transfer {
 /// The backups that a client keeps, by the names of their directories.
 pub type Backups = BTreeMap<Arc<str>, Arc<BackupFiles>>;
 
-impl Transfer {
+impl SnapshotTransfer {
     /// Requests a backup of a stream, to be delivered to an inbox of its own.
     pub(super) fn begin_backup(op: &mut OpenOp<'_>) {
         let Call::Backup { stream, consumers, chunk, window, .. } = op.call else { return };

@@ -17,7 +17,7 @@ use crate::nats::{Headers, Subject};
 
 /// An answer of the API, with what the trace and the statistics need to know about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Answer {
+pub(crate) struct ApiAnswer {
     pub json: Bytes,
     /// The error it carries.
     pub error: Option<ApiError>,
@@ -44,7 +44,7 @@ pub(crate) struct AuditEntry {
     pub(super) by: ProcId,
 }
 
-impl Answer {
+impl ApiAnswer {
     fn new(endpoint: Endpoint<'_>, json: Bytes, error: Option<ApiError>) -> Self {
         let is_read = matches!(endpoint, Endpoint::MsgGet(_)) && error.is_none();
         let kind = endpoint.kind();
@@ -66,12 +66,12 @@ pub(super) fn page<T>(items: Vec<T>, offset: i64, limit: u64) -> (Vec<T>, u64) {
 }
 
 /// Returns a successful answer with this body.
-pub(super) fn answer<T: Serialize>(endpoint: Endpoint<'_>, body: T) -> Answer {
-    Answer::new(endpoint, Response::new(endpoint.kind(), body).to_json(), None)
+pub(super) fn answer<T: Serialize>(endpoint: Endpoint<'_>, body: T) -> ApiAnswer {
+    ApiAnswer::new(endpoint, Response::new(endpoint.kind(), body).to_json(), None)
 }
 
 /// Returns an error answer, with the other fields that this endpoint sends even with an error.
-pub(super) fn refusal(endpoint: Endpoint<'_>, error: ApiError) -> Answer {
+pub(super) fn refusal(endpoint: Endpoint<'_>, error: ApiError) -> ApiAnswer {
     fn write<T: Serialize + Default>(endpoint: Endpoint<'_>, error: ApiError) -> Bytes {
         Response::<T>::error(endpoint.kind(), error).to_json()
     }
@@ -97,7 +97,7 @@ pub(super) fn refusal(endpoint: Endpoint<'_>, error: ApiError) -> Answer {
         }
         _ => write::<EmptyResponse>(endpoint, error),
     };
-    Answer::new(endpoint, json, kept_error)
+    ApiAnswer::new(endpoint, json, kept_error)
 }
 
 /// Returns the part of the answer that says until when a consumer is paused.

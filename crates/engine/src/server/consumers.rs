@@ -12,7 +12,7 @@ use crate::nats::{Answerer, Message};
 use super::hosted::{ConsumerId, Effect, LocalConsumer, ReplicaRemoval};
 use super::meta::MetaCommand;
 use super::raft_member::GroupEntry;
-use super::router::Origin;
+use super::router::MessageOrigin;
 use super::{ConsumerNote, Context, Delivery, HostedConsumer, Server};
 
 impl Server {
@@ -77,7 +77,7 @@ impl Server {
                         cx,
                         Delivery { seq, stored, dseq, deliveries, subject, to: Arc::clone(&to) },
                     );
-                    let recipients = self.route(cx, &to, &message, Origin::Consumer);
+                    let recipients = self.route(cx, &to, &message, MessageOrigin::Consumer);
                     cx.because(cause);
                     if recipients == 0
                         && let Some(mut consumer) = self.streams.consumer(id)

@@ -19,14 +19,14 @@ use crate::nats::Message;
 
 use super::hosted::Streams;
 use super::raft_member::{GroupCall, META};
-use super::router::Target;
+use super::router::RouteTarget;
 use super::{Context, RaftFrame, RouteOp, Server, Timer};
 
 /// Something that waits for the disk before the server handles it.
 #[derive(Debug, Clone)]
 pub(super) enum Write {
     /// A message for a stream led here that has no other replicas.
-    Message(Target, Message),
+    Message(RouteTarget, Message),
     /// A Raft message from another server.
     Incoming(ProcId, Arc<RaftFrame>),
     /// The messages that the local member of this group sends.
@@ -69,7 +69,7 @@ impl Write {
     /// Returns whether it is written to disk, and not to memory.
     fn is_in_file(&self, streams: &Streams) -> bool {
         match self {
-            Self::Message(Target::Stream(stream) | Target::Sourcing(stream, _), _) => {
+            Self::Message(RouteTarget::Stream(stream) | RouteTarget::Sourcing(stream, _), _) => {
                 let hosted = streams.get(stream);
                 hosted.is_some_and(|hosted| hosted.group.is_none() && hosted.is_on_disk())
             }
@@ -174,7 +174,7 @@ impl Server {
             Write::Incoming(..) | Write::Outgoing(..) => None,
         });
         let mut targets = self.deliveries.later.iter().map(|(target, _)| target).chain(for_disk);
-        targets.any(|target| matches!(target, Target::Sourcing(name, _) if **name == *stream))
+        targets.any(|target| matches!(target, RouteTarget::Sourcing(name, _) if **name == *stream))
     }
 
     /// Handles a write that is done. `None` stands for one that [`Disk::put`] has queued, and does nothing.

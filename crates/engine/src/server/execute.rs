@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::jetstream::stream::StreamCommand;
 
-use super::answer::Answer;
+use super::answer::ApiAnswer;
 use super::cluster::Cluster;
 use super::front::Front;
 use super::hosted::{
@@ -68,7 +68,12 @@ impl Server {
     }
 
     /// Answers an API request.
-    pub(super) fn respond(&mut self, cx: &mut Context<'_>, requester: &Requester, answer: Answer) {
+    pub(super) fn respond(
+        &mut self,
+        cx: &mut Context<'_>,
+        requester: &Requester,
+        answer: ApiAnswer,
+    ) {
         self.with_front(cx, |front, server| front.respond(server, requester, answer));
     }
 

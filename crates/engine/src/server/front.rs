@@ -16,7 +16,7 @@ use crate::nats::api::{
 };
 use crate::nats::{Answerer, Message, Subject};
 
-use super::answer::{Answer, AuditEntry, answer, refusal};
+use super::answer::{ApiAnswer, AuditEntry, answer, refusal};
 use super::api::{ApiAction, Call, Gather, Responder, check_body, info_response};
 use super::cluster::Cluster;
 use super::hosted::{Effect, ServerParts};
@@ -60,7 +60,7 @@ pub(super) struct Front {
     /// The counter from which reply subjects and the ids of gathers are made.
     next_reply: u64,
     /// Error answers that are delayed so that a server that knows better can answer first.
-    refusals: VecDeque<(Requester, Answer)>,
+    refusals: VecDeque<(Requester, ApiAnswer)>,
 }
 
 impl Front {
@@ -201,7 +201,7 @@ impl Front {
         &mut self,
         server: &mut ServerParts<'_>,
         requester: &Requester,
-        answer: Answer,
+        answer: ApiAnswer,
     ) {
         let error = answer.error;
         if !answer.is_read {

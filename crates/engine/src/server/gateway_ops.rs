@@ -7,7 +7,7 @@ use crate::kernel::ConnId;
 use crate::nats::Message;
 
 use super::frame::{GatewayOp, RouteOp};
-use super::router::Origin;
+use super::router::MessageOrigin;
 use super::{Context, Server};
 
 impl Server {
@@ -22,7 +22,7 @@ impl Server {
                 let reply_to = reply_to.as_ref();
                 self.expect_reply(cx, &message, reply_to);
                 let to = to.as_ref().unwrap_or(&message.subject);
-                let origin = Origin::Gateway { conn, from, queues, plain, reply_to };
+                let origin = MessageOrigin::Gateway { conn, from, queues, plain, reply_to };
                 self.route(cx, to, &message, origin);
             }
             GatewayOp::Relayed(relayed) => {

@@ -13,7 +13,7 @@ use crate::server::hosted::ConsumerId;
 use super::disk::Write;
 use super::frame::{Account, LeafOp, RouteOp};
 use super::hosted::Effects;
-use super::router::{Accepted, Address, Change, Origin, Target, Trace, Traced};
+use super::router::{Accepted, Address, InterestChange, MessageOrigin, RouteTarget, Trace, Traced};
 use super::{Context, Note, Server, Timer};
 
 /// The delay of a message from a consumer to a stream on the same server.
@@ -32,7 +32,7 @@ impl Server {
         };
         match clients.accept(cx, conn, &message) {
             Ok(Accepted { no_responders, echo }) => {
-                let origin = Origin::Client { conn, echo };
+                let origin = MessageOrigin::Client { conn, echo };
                 let delivered = self.route(cx, &message.subject, &message, origin);
                 if delivered == 0 && no_responders {
                     self.cluster.router.clients.send_no_responders(cx, conn, &message);
@@ -40,7 +40,7 @@ impl Server {
             }
             Err(violation) => {
                 let server_time = self.cluster.clock_time(cx.now());
-                let origin = Origin::Client { conn, echo: true };
+                let origin = MessageOrigin::Client { conn, echo: true };
                 if let Some(why) = &violation.traced
                     && let Ok(Some(trace)) =
                         self.cluster.router.begin_trace(server_time, &message, origin, Some(why))
@@ -81,7 +81,12 @@ impl Server {
                 let to = to.as_ref().unwrap_or(&message.subject);
                 let queues = &*queues;
                 let leaf = origin.as_ref();
-                self.route(cx, to, &message, Origin::Route { from: peer, queues, plain, leaf });
+                self.route(
+                    cx,
+                    to,
+                    &message,
+                    MessageOrigin::Route { from: peer, queues, plain, leaf },
+                );
             }
             RouteOp::Message { account: Account::System, message, .. } => {
                 self.handle_system_message(cx, peer, &message);
@@ -108,7 +113,7 @@ impl Server {
         if let LeafOp::Message { message, to, queues, plain } = op {
             let to = to.as_ref().unwrap_or(&message.subject);
             let queues = &*queues;
-            let origin = Origin::Leaf { conn, cluster: &cluster, from_hub, queues, plain };
+            let origin = MessageOrigin::Leaf { conn, cluster: &cluster, from_hub, queues, plain };
             self.route(cx, to, &message, origin);
         } else {
             let changes = self.cluster.router.handle_leaf_op(cx, conn, op);
@@ -117,7 +122,7 @@ impl Server {
     }
 
     /// Applies changes of the interest, and tells streams and consumers of each.
-    pub(super) fn change_interest(&mut self, cx: &mut Context<'_>, changes: Vec<Change>) {
+    pub(super) fn change_interest(&mut self, cx: &mut Context<'_>, changes: Vec<InterestChange>) {
         for change in changes {
             let Some((subject, has_grown_at_leaf)) = self.cluster.router.apply(cx, change) else {
                 continue;
@@ -134,7 +139,7 @@ impl Server {
 
     /// Publishes a message of this server itself.
     pub(super) fn publish(&mut self, cx: &mut Context<'_>, message: &Message) {
-        self.route(cx, &message.subject, message, Origin::Internal);
+        self.route(cx, &message.subject, message, MessageOrigin::Internal);
     }
 
     /// Receives an API request of a client.
@@ -175,7 +180,7 @@ impl Server {
         cx: &mut Context<'_>,
         to: &Subject,
         message: &Message,
-        origin: Origin<'_>,
+        origin: MessageOrigin<'_>,
     ) -> usize {
         let server_time = self.cluster.clock_time(cx.now());
         let Ok(mut trace) = self.cluster.router.begin_trace(server_time, message, origin, None)
@@ -197,7 +202,7 @@ impl Server {
         cx: &mut Context<'_>,
         to: &Subject,
         message: &Message,
-        origin: Origin<'_>,
+        origin: MessageOrigin<'_>,
         trace: &mut Traced,
     ) -> usize {
         let server_time = self.cluster.clock_time(cx.now());
@@ -210,7 +215,7 @@ impl Server {
         // Only the server that a client is connected to receives its request.
         if *is_api
             && !only_traced
-            && !matches!(origin, Origin::Route { .. } | Origin::Gateway { .. })
+            && !matches!(origin, MessageOrigin::Route { .. } | MessageOrigin::Gateway { .. })
         {
             self.handle_api_request(cx, message, subject, origin.conn());
         }
@@ -237,7 +242,7 @@ impl Server {
         cx: &mut Context<'_>,
         mut trace: Trace,
         subject: &Subject,
-        origin: Origin<'_>,
+        origin: MessageOrigin<'_>,
         delivered: usize,
     ) {
         let to = std::mem::take(&mut trace.to);
@@ -249,7 +254,7 @@ impl Server {
         }
         let Some((stream, message)) = stream else { return self.publish_trace(cx, &trace) };
         self.cluster.router.traces.wait(trace, &stream);
-        self.deliver(cx, &Target::Stream(stream), &message, origin, &mut None);
+        self.deliver(cx, &RouteTarget::Stream(stream), &message, origin, &mut None);
     }
 
     pub(super) fn publish_trace(&mut self, cx: &mut Context<'_>, trace: &Trace) {
@@ -262,9 +267,9 @@ impl Server {
     fn deliver(
         &mut self,
         cx: &mut Context<'_>,
-        target: &Target,
+        target: &RouteTarget,
         message: &Message,
-        origin: Origin<'_>,
+        origin: MessageOrigin<'_>,
         trace: &mut Traced,
     ) -> bool {
         let is_own_echo = target.is_own_echo(origin);
@@ -285,11 +290,13 @@ impl Server {
         let nested = self.deliveries.nested;
         let is_too_deep = nested >= MAX_NESTING_DEPTH;
         let is_delayed = match target {
-            Target::Stream(_) => is_too_deep || matches!(origin, Origin::Consumer),
-            Target::Consumer(..) => is_too_deep,
-            Target::Sourcing(..) => !matches!(
+            RouteTarget::Stream(_) => is_too_deep || matches!(origin, MessageOrigin::Consumer),
+            RouteTarget::Consumer(..) => is_too_deep,
+            RouteTarget::Sourcing(..) => !matches!(
                 origin,
-                Origin::Route { .. } | Origin::Leaf { .. } | Origin::Gateway { .. }
+                MessageOrigin::Route { .. }
+                    | MessageOrigin::Leaf { .. }
+                    | MessageOrigin::Gateway { .. }
             ),
             _ => false,
         };
@@ -310,27 +317,31 @@ impl Server {
     pub(super) fn deliver_now(
         &mut self,
         cx: &mut Context<'_>,
-        target: &Target,
+        target: &RouteTarget,
         message: &Message,
     ) -> bool {
         match target {
-            Target::Client(conn, sid) => {
+            RouteTarget::Client(conn, sid) => {
                 let Some(changes) = self.cluster.router.clients.deliver(cx, *conn, sid, message)
                 else {
                     return false;
                 };
                 self.change_interest(cx, changes);
             }
-            Target::Stream(_) | Target::Sourcing(..) if self.disk.is_slow() => {
+            RouteTarget::Stream(_) | RouteTarget::Sourcing(..) if self.disk.is_slow() => {
                 let write = Write::Message(target.clone(), message.clone());
                 let write = self.disk.put(cx, write, &self.streams);
                 self.written(cx, write);
             }
-            Target::Stream(_) | Target::Sourcing(..) => self.deliver_to_stream(cx, target, message),
-            Target::Direct(name) => self.with_stream(cx, name, |stream, _, cluster, effects| {
-                stream.direct_get(message, cluster.domain(), effects);
-            }),
-            Target::Consumer(stream, consumer) => {
+            RouteTarget::Stream(_) | RouteTarget::Sourcing(..) => {
+                self.deliver_to_stream(cx, target, message)
+            }
+            RouteTarget::Direct(name) => {
+                self.with_stream(cx, name, |stream, _, cluster, effects| {
+                    stream.direct_get(message, cluster.domain(), effects);
+                })
+            }
+            RouteTarget::Consumer(stream, consumer) => {
                 let id = ConsumerId::new(stream, consumer);
                 let before = cx.cause();
                 self.with_consumer(cx, &id, |local, cx, cluster, effects| {
@@ -338,11 +349,14 @@ impl Server {
                 });
                 cx.because(before);
             }
-            Target::Transfer(_) if self.has_stopped_jetstream() => return false,
-            Target::Transfer(key) => self.with_front(cx, |front, server| {
+            RouteTarget::Transfer(_) if self.has_stopped_jetstream() => return false,
+            RouteTarget::Transfer(key) => self.with_front(cx, |front, server| {
                 front.handle_transfer_message(server, key, message)
             }),
-            Target::Route(_) | Target::RouteLeaf(..) | Target::Leaf(_) | Target::Gateway(_) => {
+            RouteTarget::Route(_)
+            | RouteTarget::RouteLeaf(..)
+            | RouteTarget::Leaf(_)
+            | RouteTarget::Gateway(_) => {
                 return false;
             }
         }
@@ -353,12 +367,12 @@ impl Server {
     pub(super) fn deliver_to_stream(
         &mut self,
         cx: &mut Context<'_>,
-        target: &Target,
+        target: &RouteTarget,
         message: &Message,
     ) {
         match target {
-            Target::Stream(stream) => self.check_and_propose(cx, stream, message),
-            Target::Sourcing(name, id) => {
+            RouteTarget::Stream(stream) => self.check_and_propose(cx, stream, message),
+            RouteTarget::Sourcing(name, id) => {
                 self.with_led_stream(cx, name, |led, cx, cluster, effects| {
                     led.sourcing_message(cx, cluster, id, message, effects);
                 })

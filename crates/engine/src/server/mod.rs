@@ -49,7 +49,7 @@ use front::Front;
 use hosted::Streams;
 use lame_duck::Draining;
 use reload::PendingConfig;
-use router::Target;
+use router::RouteTarget;
 
 pub use config::{GatewayRemote, LeafRemote, ServerConfig};
 pub use frame::{Account, Frame, GatewayOp, LeafInfo, LeafOp, RaftFrame, Relayed, RouteOp};
@@ -110,7 +110,7 @@ pub enum ServerInput {
 #[derive(Debug, Clone, Default)]
 struct DeliveryQueue {
     /// Messages that streams and consumers led here get after a short delay.
-    later: VecDeque<(Target, Message)>,
+    later: VecDeque<(RouteTarget, Message)>,
     /// The current depth of messages that cause each other and are handled at once.
     nested: u32,
 }

@@ -6,7 +6,7 @@ use crate::jetstream::api::Endpoint;
 use crate::kernel::Time;
 use crate::nats::api::{ApiStats, ConsumerInfo, StreamInfoRequest};
 
-use super::answer::Answer;
+use super::answer::ApiAnswer;
 use super::{GroupRaft, HostedStream, META, MetaState, Router, Server, ServerConfig};
 
 impl Server {
@@ -33,7 +33,7 @@ impl Server {
         endpoint: Endpoint<'_>,
         hosted: &HostedStream,
         request: &StreamInfoRequest,
-    ) -> Answer {
+    ) -> ApiAnswer {
         hosted.answer_info(now, &self.cluster, endpoint, request, self.cluster.config.me)
     }
     /// Returns the API's information about a consumer, as its replica knows it.

@@ -50,7 +50,7 @@ pub use topology::{
     MAX_SERVERS, Role, Setup, Topology, TopologyError,
 };
 pub use view::{Replica, StreamView};
-pub use workers::{Awaited, Gate, WorkerCommand, WorkerId, Workers};
+pub use workers::{AwaitedWork, Gate, WorkerCommand, WorkerId, Workers};
 
 /// An event of a world's trace.
 pub type Event = crate::kernel::Event<Node>;

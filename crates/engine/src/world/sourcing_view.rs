@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::sourcing::{Kind, Phase, Sourcing};
+use crate::jetstream::sourcing::{Phase, Sourcing, SourcingKind};
 use crate::kernel::{ProcId, Span};
 use crate::nats::api::StreamSource;
 
@@ -37,7 +37,7 @@ pub struct SourcingView<'a> {
 impl SourcingView<'_> {
     /// Returns whether it is the stream's mirror; otherwise it is one of its sources.
     pub fn is_mirror(&self) -> bool {
-        self.sourcing.kind() == Kind::Mirror
+        self.sourcing.kind() == SourcingKind::Mirror
     }
 
     /// Returns the consumer of the origin that delivers to it, if there is one.

@@ -77,7 +77,7 @@ enum Side {
 
 /// The work of a worker for which the world waits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Awaited {
+pub enum AwaitedWork {
     /// It starts, and takes its first turn.
     Start,
     /// It starts, to take the program's earlier turns again.
@@ -215,7 +215,7 @@ impl Workers {
     }
 
     /// Returns the program for whose worker a world waits, and what that worker is doing.
-    pub fn awaited(&self, world: &World) -> Option<(ProcId, Awaited)> {
+    pub fn awaited(&self, world: &World) -> Option<(ProcId, AwaitedWork)> {
         let (process, program) = self.due(world)?;
         let worker = self
             .workers
@@ -225,10 +225,10 @@ impl Workers {
         let turns_total = program.turns().count();
         let awaited = match (turns_done, turns_total) {
             (done, total) if done >= total => return None,
-            (0, 1) if !worker.is_ready => Awaited::Start,
-            (0, _) if !worker.is_ready => Awaited::Restart,
-            (done, total) if done + 1 < total => Awaited::Rerun(done, total),
-            _ => Awaited::Turn,
+            (0, 1) if !worker.is_ready => AwaitedWork::Start,
+            (0, _) if !worker.is_ready => AwaitedWork::Restart,
+            (done, total) if done + 1 < total => AwaitedWork::Rerun(done, total),
+            _ => AwaitedWork::Turn,
         };
         Some((process, awaited))
     }

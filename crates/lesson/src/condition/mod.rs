@@ -29,7 +29,7 @@ pub use events::EVENTS;
 pub use facts::facts;
 pub use query::Query;
 pub use selector::{MessagePosition, Selector, SelectorKind};
-pub use value::{Kind, Operator, Value};
+pub use value::{ConditionValue, ConditionValueKind, Operator};
 
 /// The most values that an explanation names: a wildcard may match thousands of things.
 const MAX_DESCRIBED_VALUES: usize = 10;
@@ -38,7 +38,7 @@ const MAX_DESCRIBED_VALUES: usize = 10;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Term {
     /// A literal value.
-    Literal(Value),
+    Literal(ConditionValue),
     /// Another query of the world.
     Query(Query),
     /// The value that the left side had before, plus this number.
@@ -55,12 +55,12 @@ pub struct Condition {
     /// True if the whole condition is negated.
     pub negated: bool,
     /// The tests of one thing, at least one; all must hold.
-    pub tests: Vec<Test>,
+    pub tests: Vec<ConditionTest>,
 }
 
 /// One test in a condition.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Test {
+pub struct ConditionTest {
     /// True if the test is negated.
     pub negated: bool,
     /// The query on the left side.
@@ -124,7 +124,7 @@ impl Condition {
         if let Err(why) = self.check_names(world) {
             return why.to_string();
         }
-        let tests: Vec<Test> = match self.candidates(world) {
+        let tests: Vec<ConditionTest> = match self.candidates(world) {
             None => self.tests.clone(),
             Some(things) => things
                 .iter()
@@ -146,7 +146,7 @@ impl Condition {
     /// Returns the time at which its result changes even if nothing happens, if it depends on the time.
     pub fn changes_at(&self, context: &Context) -> Option<Time> {
         self.tests.iter().find_map(|test| match (&test.left, &test.right) {
-            (Query::Elapsed, Some((_, Term::Literal(Value::Span(span))))) => {
+            (Query::Elapsed, Some((_, Term::Literal(ConditionValue::Span(span))))) => {
                 Some(context.at + *span)
             }
             _ => None,
@@ -172,7 +172,7 @@ impl Condition {
     }
 }
 
-impl Test {
+impl ConditionTest {
     /// Returns the test with this thing in place of its selector.
     fn for_thing(&self, thing: &Selector) -> Self {
         let Query::Of(_, property) = &self.left else { return self.clone() };
@@ -186,7 +186,7 @@ impl Test {
             Some((operator, term)) => {
                 let right = match term {
                     // The short name is enough: the servers that could be the answer have different ones.
-                    Term::Literal(Value::Text(short))
+                    Term::Literal(ConditionValue::Text(short))
                         if self.left.is_short_name_of(short, &left) =>
                     {
                         left.clone()
@@ -203,11 +203,16 @@ impl Test {
 
     /// Returns the earlier value, plus `offset`. A number that did not exist counts as 0 in `<`, `>` and
     /// sums, so that the first message of a new stream is more than before.
-    fn before(&self, context: &Context, is_ordered: bool, offset: i64) -> Value {
+    fn before(&self, context: &Context, is_ordered: bool, offset: i64) -> ConditionValue {
         match self.left.answer(&context.before, context) {
-            Value::Number(number) => Value::Number(number.saturating_add_signed(offset)),
-            Value::None if self.left.kind() == Kind::Number && (is_ordered || offset != 0) => {
-                Value::Number(0_u64.saturating_add_signed(offset))
+            ConditionValue::Number(number) => {
+                ConditionValue::Number(number.saturating_add_signed(offset))
+            }
+            ConditionValue::None
+                if self.left.kind() == ConditionValueKind::Number
+                    && (is_ordered || offset != 0) =>
+            {
+                ConditionValue::Number(0_u64.saturating_add_signed(offset))
             }
             other => other,
         }

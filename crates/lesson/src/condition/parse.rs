@@ -1,7 +1,7 @@
 //! Parses a condition.
 
 use super::attributes::{Meaning, Property};
-use super::{Condition, Kind, Operator, Query, Term, Test, Value};
+use super::{Condition, ConditionTest, ConditionValue, ConditionValueKind, Operator, Query, Term};
 use windtunnel_samples::shell;
 
 /// The keywords that begin a query; a right side that begins with one is a query, anything else is a value.
@@ -22,7 +22,7 @@ impl Condition {
         let (negated, words) = strip_not(&words);
         let mut parts = words.split(|word| *word == "and");
         let (left, right) = parse_test(parts.next().unwrap_or_default(), Query::parse)?;
-        let mut tests = vec![Test { negated: false, left, right }];
+        let mut tests = vec![ConditionTest { negated: false, left, right }];
         for part in parts {
             let Some(Query::Of(thing, _)) = tests.first().map(|test| &test.left) else {
                 return Err(
@@ -34,7 +34,7 @@ impl Condition {
             let property = |words: &[&str]| Property::parse(thing.noun(), words);
             let (left, right) =
                 parse_test(words, |words| Ok(Query::Of(thing.clone(), property(words)?)))?;
-            tests.push(Test { negated, left, right });
+            tests.push(ConditionTest { negated, left, right });
         }
         Ok(Self { line, text: text.to_owned(), negated, tests })
     }
@@ -88,23 +88,27 @@ fn parse_term(words: &[&str], left: &Query) -> Result<Term, String> {
             }
             Ok(Term::Query(query))
         }
-        [word] => Ok(Term::Literal(Value::parse_as(word, left.kind()))),
+        [word] => Ok(Term::Literal(ConditionValue::parse_as(word, left.kind()))),
         _ => Err(format!("text with spaces needs quotes: {:?}", words.join(" "))),
     }
 }
 
 /// Returns the text of the number that is added to the earlier value: `+1` in `before + 1`.
-fn offset_after_before(words: &[&str], kind: Kind) -> Option<String> {
+fn offset_after_before(words: &[&str], kind: ConditionValueKind) -> Option<String> {
     match words {
         ["before", by @ ..] => Some(by.concat()),
-        [word] if kind == Kind::Number => word.strip_prefix("before").map(str::to_owned),
+        [word] if kind == ConditionValueKind::Number => {
+            word.strip_prefix("before").map(str::to_owned)
+        }
         _ => None,
     }
 }
 
 fn before_term(left: &Query, offset: i64) -> Result<Term, String> {
     match left {
-        Query::Of(..) if offset == 0 || left.kind() == Kind::Number => Ok(Term::Before(offset)),
+        Query::Of(..) if offset == 0 || left.kind() == ConditionValueKind::Number => {
+            Ok(Term::Before(offset))
+        }
         Query::Result(_) => Ok(Term::Before(offset)),
         Query::Of(..) => Err(format!("{left} is {}: write before alone", left.kind().name())),
         _ => Err(format!("{left} counts from the beginning: compare it with a value")),
@@ -122,10 +126,13 @@ fn check_comparable(left: &Query, operator: Operator, right: &Term) -> Result<()
     let meaning = if let Query::Of(_, property) = left { property.attribute.meaning } else { None };
     let may_be_quantity = matches!(meaning, Some(Meaning::KeyValue | Meaning::Setting))
         && !matches!(right, Term::Literal(value) if value.as_quantity().is_none());
-    if operator.is_ordered() && !matches!(kind, Kind::Number | Kind::Span) && !may_be_quantity {
+    if operator.is_ordered()
+        && !matches!(kind, ConditionValueKind::Number | ConditionValueKind::Span)
+        && !may_be_quantity
+    {
         return Err(format!("{left} is {}: it can only be == or !=", kind.name()));
     }
-    if let (Query::Of(_, property), Term::Literal(Value::Text(word))) = (left, right)
+    if let (Query::Of(_, property), Term::Literal(ConditionValue::Text(word))) = (left, right)
         && let words @ [_, ..] = property.attribute.words
         && !words.contains(&word.as_str())
     {

@@ -12,7 +12,7 @@ use super::context::CountedEvents;
 use super::events::{self, EVENTS};
 use super::selector::{Selector, SelectorKind};
 use super::viewed;
-use super::{Context, Kind, Value};
+use super::{ConditionValue, ConditionValueKind, Context};
 
 /// A query of the world.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,34 +80,36 @@ impl Query {
     }
 
     /// Returns the kind of its answer.
-    pub const fn kind(&self) -> Kind {
+    pub const fn kind(&self) -> ConditionValueKind {
         match self {
             Self::Of(_, property) => property.attribute.kind(),
-            Self::Event { .. } | Self::Result(_) => Kind::Number,
-            Self::Elapsed => Kind::Span,
-            Self::Looked(_) => Kind::Flag,
+            Self::Event { .. } | Self::Result(_) => ConditionValueKind::Number,
+            Self::Elapsed => ConditionValueKind::Span,
+            Self::Looked(_) => ConditionValueKind::Flag,
         }
     }
 
     /// Returns its answer in this world.
-    pub fn answer(&self, world: &World, context: &Context) -> Value {
+    pub fn answer(&self, world: &World, context: &Context) -> ConditionValue {
         match self {
-            Self::Of(thing, property) => {
-                thing.located(world).map_or(Value::None, |thing| property.answer(world, &thing))
-            }
+            Self::Of(thing, property) => thing
+                .located(world)
+                .map_or(ConditionValue::None, |thing| property.answer(world, &thing)),
             Self::Event { kind, words } => {
                 let earlier =
                     context.counted.iter().find(|it| it.kind == *kind && it.words == *words);
                 let since = events::count(world, kind, words, context.event);
-                Value::Number(earlier.map_or(0, |it| it.count) + since)
+                ConditionValue::Number(earlier.map_or(0, |it| it.count) + since)
             }
             Self::Result(count) => {
                 let before =
                     context.restarts_results.then(|| context.before.results().count(*count));
-                Value::Number(world.results().count(*count).saturating_sub(before.unwrap_or(0)))
+                ConditionValue::Number(
+                    world.results().count(*count).saturating_sub(before.unwrap_or(0)),
+                )
             }
-            Self::Elapsed => Value::Span(world.now().since(context.at)),
-            Self::Looked(thing) => Value::Flag(
+            Self::Elapsed => ConditionValue::Span(world.now().since(context.at)),
+            Self::Looked(thing) => ConditionValue::Flag(
                 thing
                     .located(world)
                     .is_ok_and(|thing| viewed::has_looked_at(world, context, &thing)),
@@ -116,8 +118,10 @@ impl Query {
     }
 
     /// Returns whether it asks for a server, and `short` is the name of `found` without its cluster.
-    pub(crate) fn is_short_name_of(&self, short: &str, found: &Value) -> bool {
-        let (Self::Of(_, property), Value::Text(full)) = (self, found) else { return false };
+    pub(crate) fn is_short_name_of(&self, short: &str, found: &ConditionValue) -> bool {
+        let (Self::Of(_, property), ConditionValue::Text(full)) = (self, found) else {
+            return false;
+        };
         property.attribute.meaning == Some(Meaning::Server)
             && full.split_once('/').is_some_and(|(_, name)| name == short)
     }
@@ -153,7 +157,7 @@ impl Query {
         if meaning == Some(Meaning::Existence) {
             return None;
         }
-        let has_no_answer = property.answer(world, &located) == Value::None;
+        let has_no_answer = property.answer(world, &located) == ConditionValue::None;
         match thing {
             Selector::Message(..) | Selector::Key(..) | Selector::Object(..) => None,
             _ if located.found(world).is_empty() => Some(format!("there is no {thing}")),
@@ -178,7 +182,7 @@ impl Context {
         let mut counted = Vec::new();
         for query in queries {
             if let Query::Event { kind, words } = query
-                && let Value::Number(count) = query.answer(world, self)
+                && let ConditionValue::Number(count) = query.answer(world, self)
             {
                 counted.push(CountedEvents { kind, words: words.clone(), count });
             }

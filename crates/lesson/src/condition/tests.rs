@@ -120,7 +120,7 @@ fn every_attribute_and_event_can_be_asked_for_and_is_in_the_guide() {
         let condition = Condition::parse(&text, 1).unwrap_or_else(|why| panic!("{text}: {why}"));
         let answer = condition.tests[0].left.answer(&world, &context(&world));
         // There is no such consumer, and no worker is active.
-        if answer != Value::None {
+        if answer != ConditionValue::None {
             assert_eq!(answer.kind(), Some(attribute.kind()), "{text} is {answer}");
         }
         assert_eq!(condition.tests[0].left.to_string(), text);

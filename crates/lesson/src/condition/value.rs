@@ -5,7 +5,7 @@ use windtunnel_engine::nats::time::{go_duration, parse_duration};
 
 /// A value in a condition.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Value {
+pub enum ConditionValue {
     /// The thing does not exist, or lacks the attribute.
     None,
     /// A count, a sequence or a size.
@@ -20,7 +20,7 @@ pub enum Value {
 
 /// The kind of a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum ConditionValueKind {
     /// A count, a sequence or a size.
     Number,
     /// A duration in virtual time.
@@ -48,7 +48,7 @@ pub enum Operator {
     AtLeast,
 }
 
-impl Value {
+impl ConditionValue {
     /// Returns whether it is a number above zero, a `yes` or the like: the test of a condition without a
     /// comparison.
     pub(crate) fn is_truthy(&self) -> bool {
@@ -75,9 +75,9 @@ impl Value {
     }
 
     /// Parses a value where this kind is expected: a text may look like a number.
-    pub fn parse_as(word: &str, kind: Kind) -> Self {
+    pub fn parse_as(word: &str, kind: ConditionValueKind) -> Self {
         match kind {
-            Kind::Text if word != "none" => Self::Text(word.to_owned()),
+            ConditionValueKind::Text if word != "none" => Self::Text(word.to_owned()),
             _ => Self::parse(word),
         }
     }
@@ -89,18 +89,18 @@ impl Value {
     }
 
     /// Returns its kind; nothing for `none`.
-    pub fn kind(&self) -> Option<Kind> {
+    pub fn kind(&self) -> Option<ConditionValueKind> {
         match self {
             Self::None => None,
-            Self::Number(_) => Some(Kind::Number),
-            Self::Span(_) => Some(Kind::Span),
-            Self::Text(_) => Some(Kind::Text),
-            Self::Flag(_) => Some(Kind::Flag),
+            Self::Number(_) => Some(ConditionValueKind::Number),
+            Self::Span(_) => Some(ConditionValueKind::Span),
+            Self::Text(_) => Some(ConditionValueKind::Text),
+            Self::Flag(_) => Some(ConditionValueKind::Flag),
         }
     }
 }
 
-impl std::fmt::Display for Value {
+impl std::fmt::Display for ConditionValue {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::None => f.write_str("none"),
@@ -129,10 +129,10 @@ impl Operator {
         !matches!(self, Self::Equal | Self::NotEqual)
     }
 
-    pub(super) fn compare(self, left: &Value, right: &Value) -> bool {
+    pub(super) fn compare(self, left: &ConditionValue, right: &ConditionValue) -> bool {
         let order = match (left.as_quantity(), right.as_quantity()) {
-            (Some(Value::Number(a)), Some(Value::Number(b))) => Some(a.cmp(&b)),
-            (Some(Value::Span(a)), Some(Value::Span(b))) => Some(a.cmp(&b)),
+            (Some(ConditionValue::Number(a)), Some(ConditionValue::Number(b))) => Some(a.cmp(&b)),
+            (Some(ConditionValue::Span(a)), Some(ConditionValue::Span(b))) => Some(a.cmp(&b)),
             _ => None,
         };
         match self {
@@ -146,7 +146,7 @@ impl Operator {
     }
 }
 
-impl Kind {
+impl ConditionValueKind {
     /// Returns its name for messages.
     pub(crate) fn name(self) -> &'static str {
         match self {

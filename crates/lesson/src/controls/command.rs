@@ -3,7 +3,7 @@
 use windtunnel_console::form::Template;
 use windtunnel_engine::world::World;
 
-use crate::condition::{Condition, Context, Query, Value};
+use crate::condition::{Condition, ConditionValue, Context, Query};
 
 /// A line `do:`, `on:` or `off:`.
 #[derive(Debug, Clone, PartialEq)]
@@ -109,7 +109,7 @@ impl Argument {
             Self::Value(name) => vec![value(name)],
             Self::Query(words) => {
                 match parse_query(words, value).map(|it| it.answer(world, &context)) {
-                    Ok(Value::None) | Err(_) => Vec::new(),
+                    Ok(ConditionValue::None) | Err(_) => Vec::new(),
                     Ok(answer) => vec![add(answer.to_string(), split_addend(words).1)],
                 }
             }

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_engine::world::World;
 
-use crate::condition::{Condition, Context, Query, Value};
+use crate::condition::{Condition, ConditionValue, Context, Query};
 use crate::shown::ShownNames;
 
 pub(crate) use command::repetitions;
@@ -63,14 +63,14 @@ pub struct Control {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Requirement {
     /// The user has made this choice.
-    Chosen(Choice),
+    Chosen(SliderChoice),
     /// This condition holds in the world.
     Holds(Condition),
 }
 
 /// Some steps of a slider that only holds a value.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Choice {
+pub struct SliderChoice {
     /// The name of the slider.
     pub name: String,
     /// The values of the steps; the slider must be at one of them.
@@ -145,7 +145,7 @@ impl Controls {
     /// Returns the value of each slider on which other controls depend.
     pub fn choices(&self, chosen: &Values) -> Values {
         let mut choices = Values::new();
-        for Choice { name, .. } in self.all.iter().flat_map(Control::required_choices) {
+        for SliderChoice { name, .. } in self.all.iter().flat_map(Control::required_choices) {
             if !choices.contains_key(name)
                 && let Some(value) = self.choice(name, chosen)
             {
@@ -165,7 +165,7 @@ impl Controls {
     }
 
     fn is_chosen(&self, control: &Control, chosen: &Values) -> bool {
-        control.required_choices().all(|Choice { name, values }| {
+        control.required_choices().all(|SliderChoice { name, values }| {
             self.choice(name, chosen).is_some_and(|value| values.contains(value))
         })
     }
@@ -190,7 +190,7 @@ impl Control {
     }
 
     /// Returns the choices among its requirements.
-    pub fn required_choices(&self) -> impl Iterator<Item = &Choice> {
+    pub fn required_choices(&self) -> impl Iterator<Item = &SliderChoice> {
         self.shown_when.iter().filter_map(|requirement| match requirement {
             Requirement::Chosen(choice) => Some(choice),
             Requirement::Holds(_) => None,
@@ -211,7 +211,7 @@ impl Control {
         }
         match self.query.as_ref().map(|query| query.answer(world, context)) {
             None => ControlState::Local,
-            Some(Value::None) => ControlState::Value(String::new()),
+            Some(ConditionValue::None) => ControlState::Value(String::new()),
             Some(value) => ControlState::Value(value.to_string()),
         }
     }

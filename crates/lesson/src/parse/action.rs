@@ -5,7 +5,7 @@ use crate::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
 use crate::model::{ActionKind, LessonAction};
 use windtunnel_console::commands::NATS;
 use windtunnel_console::form::Template;
-use windtunnel_console::{self as console, Change, Hint};
+use windtunnel_console::{self as console, UsageHint, WorldChange};
 use windtunnel_engine::world::Input;
 
 use super::app;
@@ -89,10 +89,10 @@ pub(super) fn usage_error(why: &console::UsageError) -> String {
         None => why.to_string(),
     };
     match why.hint() {
-        Some(Hint::Help(command)) => {
+        Some(UsageHint::Help(command)) => {
             format!("{error} (For help, open a playground's Console and type '{command}'.)")
         }
-        Some(Hint::Text(hint)) => format!("{error} ({hint})"),
+        Some(UsageHint::Text(hint)) => format!("{error} ({hint})"),
         None => error,
     }
 }
@@ -117,12 +117,12 @@ fn fault(line: &str) -> Result<ActionKind, String> {
         typed.push_str(word);
     }
     let change = match console::parse(&typed) {
-        Ok(console::Parsed::Run(line)) => Change::read(&line),
+        Ok(console::Parsed::Run(line)) => WorldChange::read(&line),
         Ok(_) => None,
         Err(why) => return Err(format!("{line:?}: {why}")),
     };
     match change {
-        Some(Ok(Change::Input(input))) => Ok(ActionKind::Input(input)),
+        Some(Ok(WorldChange::Input(input))) => Ok(ActionKind::Input(input)),
         Some(Ok(change)) => Ok(ActionKind::Change(change)),
         Some(Err(why)) => Err(format!("{line:?}: {why}")),
         None => Err(format!("{line:?} does nothing")),

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::condition::{Condition, Query, Value};
+use crate::condition::{Condition, ConditionValue, Query};
 use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named};
-use crate::model::{Choice, DEFAULT_TIMEOUT, Goal, Miss, Part, Prediction, Test, Until};
+use crate::model::{Choice, DEFAULT_TIMEOUT, Goal, GoalMiss, Part, Prediction, Test, Until};
 use crate::model::{Panel, Show};
 use crate::prose;
 use crate::shown::ShownNames;
@@ -195,8 +195,8 @@ fn parse_ask(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     }
     let choice = |(text, label): (&str, _)| {
         let value = answer.as_ref().map_or_else(
-            || Value::Text(text.to_owned()),
-            |query| Value::parse_as(text, query.kind()),
+            || ConditionValue::Text(text.to_owned()),
+            |query| ConditionValue::parse_as(text, query.kind()),
         );
         Choice { value, label }
     };
@@ -226,7 +226,7 @@ fn parse_goal(line_number: u32, lines: &[Line<'_>]) -> ParseResult<Part> {
     let first_miss = lines.iter().position(|(_, text)| miss_reason(text).is_some());
     let misses = lines.split_off(first_miss.unwrap_or(lines.len()));
     let misses = misses.chunk_by(|_, (_, next)| miss_reason(next).is_none()).map(parse_miss);
-    let misses: Vec<Miss> = misses.collect::<ParseResult<_>>()?;
+    let misses: Vec<GoalMiss> = misses.collect::<ParseResult<_>>()?;
     let mut task = Vec::new();
     let mut when = Vec::new();
     let mut hint = None;
@@ -289,7 +289,7 @@ fn miss_reason(text: &str) -> Option<(&str, bool)> {
 }
 
 /// Parses `miss: REASON` or `dead-end: REASON`, and its lines `if:` and `try:`.
-fn parse_miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
+fn parse_miss(lines: &[Line<'_>]) -> ParseResult<GoalMiss> {
     let (line_number, first) = lines.first().copied().unwrap_or_default();
     let (reason, is_dead_end) = miss_reason(first).unwrap_or_default();
     let mut when = Vec::new();
@@ -308,5 +308,5 @@ fn parse_miss(lines: &[Line<'_>]) -> ParseResult<Miss> {
         return Err(Diagnostic::new(line_number, needs));
     }
     let reason = prose::parse_inline(reason, line_number)?;
-    Ok(Miss { line: line_number, reason, is_dead_end, when, example })
+    Ok(GoalMiss { line: line_number, reason, is_dead_end, when, example })
 }

@@ -2,7 +2,7 @@
 
 use super::Line;
 use crate::chart::Chart;
-use crate::condition::{Condition, Kind, Query};
+use crate::condition::{Condition, ConditionValueKind, Query};
 use crate::error::{AtLine, ParseResult, bail};
 
 /// The most characters of a label. It shares one line with the value, also on a phone.
@@ -49,7 +49,7 @@ fn parse_query(line: u32, text: &str) -> ParseResult<Query> {
              {EXAMPLE} or value: results published"
         );
     }
-    if !matches!(query.kind(), Kind::Number | Kind::Span) {
+    if !matches!(query.kind(), ConditionValueKind::Number | ConditionValueKind::Span) {
         bail!(line, "a chart needs a number or a duration, but {query} is {}", query.kind().name());
     }
     Ok(query)

@@ -1,6 +1,6 @@
 //! The lines by which a control depends on a slider of its block: `when: region == us|eu` and `for: region`.
 
-use crate::controls::{Choice, Control, ControlKind, Controls, SliderStep};
+use crate::controls::{Control, ControlKind, Controls, SliderChoice, SliderStep};
 use crate::error::unknown;
 
 /// The most steps of a slider for which a control is repeated.
@@ -11,18 +11,18 @@ const MAX_GROWTH: usize = 200;
 
 /// Parses `server == n1|n2`. Returns none if the text does not begin with one word and `==`, and so is a
 /// condition.
-pub(super) fn parse(text: &str) -> Option<Choice> {
+pub(super) fn parse(text: &str) -> Option<SliderChoice> {
     let (name, values) = text.split_once("==")?;
     let name = name.trim();
     if name.contains(' ') {
         return None;
     }
     let values = values.split('|').map(|value| value.trim().to_owned()).collect();
-    Some(Choice { name: name.to_owned(), values })
+    Some(SliderChoice { name: name.to_owned(), values })
 }
 
 /// Checks that a choice names steps of a slider.
-pub(super) fn check(choice: &Choice, controls: &Controls) -> Result<(), String> {
+pub(super) fn check(choice: &SliderChoice, controls: &Controls) -> Result<(), String> {
     let known = steps(&choice.name, controls)?.iter().map(|step| step.value.as_str());
     match choice.values.iter().find(|value| known.clone().all(|it| it != *value)) {
         Some(wrong) => Err(unknown("the value", wrong, known)),
@@ -64,12 +64,12 @@ impl<'a> Variant<'a> {
     }
 
     /// Returns the choice for which it is shown.
-    pub(super) fn choice(&self) -> Choice {
-        Choice { name: self.name.to_owned(), values: vec![self.value().clone()] }
+    pub(super) fn choice(&self) -> SliderChoice {
+        SliderChoice { name: self.name.to_owned(), values: vec![self.value().clone()] }
     }
 
     /// Returns whether it can never be shown together with another choice.
-    pub(super) fn contradicts(&self, other: &Choice) -> bool {
+    pub(super) fn contradicts(&self, other: &SliderChoice) -> bool {
         other.name == self.name && !other.values.contains(self.value())
     }
 

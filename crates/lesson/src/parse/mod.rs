@@ -57,7 +57,7 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     let (front, body) = (&rest[..end], &rest[end + 1..]);
     let is_playground = crate::playground::is_playground(text);
     match (front_matter::read(file, front, is_playground), steps::read(body, is_playground)) {
-        (Ok(front), Ok(steps::Content { mut steps, what_ifs })) => {
+        (Ok(front), Ok(steps::LessonBody { mut steps, what_ifs })) => {
             if is_playground && let Some(step) = steps.first_mut() {
                 step.title.clone_from(&front.title);
             }

@@ -67,13 +67,13 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
 }
 
 /// All that follows the front matter.
-pub(super) struct Content {
+pub(super) struct LessonBody {
     pub(super) steps: Vec<LessonStep>,
     pub(super) what_ifs: Vec<PreparedWhatIf>,
 }
 
 /// Parses the steps of a lesson, or returns the first error of each paragraph and block.
-pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Content, Vec<Diagnostic>> {
+pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<LessonBody, Vec<Diagnostic>> {
     let body = Body::new(lines);
     let mut events = Parser::new_ext(&body.text, Options::ENABLE_TABLES).into_offset_iter();
     let mut steps = Vec::<LessonStep>::new();
@@ -153,7 +153,7 @@ pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<Content, V
             errors.push(Diagnostic::new(last, "a lesson needs a step: ## HEADING"));
         }
     }
-    if errors.is_empty() { Ok(Content { steps, what_ifs }) } else { Err(errors) }
+    if errors.is_empty() { Ok(LessonBody { steps, what_ifs }) } else { Err(errors) }
 }
 
 /// Parses a `what-if` block from its lines, fences included. `index` is its place among those of its file.

@@ -3,7 +3,7 @@
 use super::*;
 use crate::model::{ActionKind, Part};
 use crate::prose::{self, Block};
-use windtunnel_console::{self as console, Change, Parsed};
+use windtunnel_console::{self as console, Parsed, WorldChange};
 use windtunnel_engine::world::Input;
 
 const GOOD: &str = r#"---
@@ -105,7 +105,7 @@ fn a_whole_lesson_is_read() {
     assert_eq!(until.conditions[0].line, 42);
     let Part::Goal(goal) = &lesson.steps[1].items[0].part else { panic!("a goal") };
     assert!(goal.hint.is_some() && goal.when.len() == 1);
-    assert!(matches!(goal.actions[0].kind, ActionKind::Change(Change::Leader { .. })));
+    assert!(matches!(goal.actions[0].kind, ActionKind::Change(WorldChange::Leader { .. })));
 }
 
 #[test]
@@ -149,11 +149,11 @@ fn a_fault_is_what_it_is_at_the_console() {
         let Part::Goal(goal) = &lesson.steps[1].items[0].part else { panic!("a goal") };
         let Ok(Parsed::Run(line)) = console::parse(at_console) else { panic!("{at_console}") };
         let parsed = match &goal.actions[0].kind {
-            ActionKind::Input(input) => Change::Input(input.clone()),
+            ActionKind::Input(input) => WorldChange::Input(input.clone()),
             ActionKind::Change(change) => change.clone(),
             other => panic!("{in_lesson}: {other:?}"),
         };
-        assert_eq!(Change::read(&line), Some(Ok(parsed)), "{in_lesson}");
+        assert_eq!(WorldChange::read(&line), Some(Ok(parsed)), "{in_lesson}");
     }
 }
 

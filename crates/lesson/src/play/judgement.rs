@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::World;
 
-use crate::condition::{Context, Operator, Query, Term, Test, Value};
+use crate::condition::{ConditionTest, ConditionValue, Context, Operator, Query, Term};
 use crate::model::Criterion;
 use crate::prose::StyledText;
 use crate::sentence::{Phrase, fill, names};
@@ -45,10 +45,10 @@ impl Judgement {
         Some(match when.tests.as_slice() {
             _ if !otherwise.is_empty() => Self::new(false, otherwise, world, context),
             [
-                Test {
+                ConditionTest {
                     negated: false,
                     left: Query::Result(count),
-                    right: Some((Operator::Equal, Term::Literal(Value::Number(0)))),
+                    right: Some((Operator::Equal, Term::Literal(ConditionValue::Number(0)))),
                 },
             ] if !when.negated => {
                 Self::failed(format!("{}: {}.", count.label(), names(*count, world, context)))

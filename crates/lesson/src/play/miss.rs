@@ -1,7 +1,7 @@
 //! Why a task is still open: the reason that its author gives, or one that fits any task.
 
 use crate::condition::Context;
-use crate::model::Miss;
+use crate::model::GoalMiss;
 use crate::prose::StyledText;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{ProcId, ProcState};
@@ -43,7 +43,7 @@ impl Playthrough {
         let looked = self.viewed.last().cloned().into_iter().collect();
         let since_attempt = Context { looked, ..attempt.unwrap_or(&since_task).clone() };
         let authors_reason = |is_dead_end: bool, context: &Context| {
-            let fits = |miss: &&Miss| {
+            let fits = |miss: &&GoalMiss| {
                 miss.is_dead_end == is_dead_end
                     && miss.when.iter().all(|condition| condition.holds(world, context))
             };

@@ -21,7 +21,7 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
 use windtunnel_engine::world::{Input, StreamView, World};
 
-use super::condition::{Condition, Context, Value, ViewedItem};
+use super::condition::{Condition, ConditionValue, Context, ViewedItem};
 use super::error::Diagnostic;
 use super::model::{ItemId, Lesson, Part, Prediction, Until};
 use super::place::Decision;
@@ -37,7 +37,7 @@ const MAX_REPLICATION_WAIT: Span = Span::secs(1);
 
 /// An entry in a lesson's log.
 #[derive(Debug, Clone)]
-pub struct LogEntry {
+pub struct PlayedEntry {
     /// The position of history.
     pub position: u64,
     /// The virtual time.
@@ -58,7 +58,7 @@ pub enum LessonEvent {
     /// An item of the step is over: it was read, carried out, fulfilled or reached.
     Passed(usize),
     /// The engine answered a prediction.
-    Answered(usize, Value),
+    Answered(usize, ConditionValue),
     /// Something differs from the lesson's text.
     Failed {
         /// The index of the item in its step.
@@ -101,7 +101,7 @@ pub enum WaitReason {
 pub struct Playthrough {
     lesson: Arc<Lesson>,
     session: Session,
-    log: Vec<LogEntry>,
+    log: Vec<PlayedEntry>,
     /// The number of entries of the log that the reader has passed. The reader is the person who takes the
     /// lesson.
     seen: usize,
@@ -178,7 +178,7 @@ impl Playthrough {
     }
 
     /// Returns all entries, in order.
-    pub fn log(&self) -> &[LogEntry] {
+    pub fn log(&self) -> &[PlayedEntry] {
         &self.log
     }
 
@@ -428,8 +428,8 @@ impl Playthrough {
         let value = match &ask.answer {
             Some(query) => {
                 let found = query.answer(world, &self.context_of(world, at));
-                let is_short_name = |value: &&Value| match value {
-                    Value::Text(short) => query.is_short_name_of(short, &found),
+                let is_short_name = |value: &&ConditionValue| match value {
+                    ConditionValue::Text(short) => query.is_short_name_of(short, &found),
                     _ => false,
                 };
                 let mut choices = ask.choices.iter().map(|choice| &choice.value);
@@ -450,7 +450,7 @@ impl Playthrough {
             self.viewed.clear();
             self.attempt = None;
         }
-        self.log.push(LogEntry {
+        self.log.push(PlayedEntry {
             position: world.position(),
             at: world.now(),
             world: world.clone(),
@@ -463,7 +463,7 @@ impl Playthrough {
 }
 
 /// Returns the place of the item that comes after these entries.
-fn place_after(log: &[LogEntry]) -> ItemId {
+fn place_after(log: &[PlayedEntry]) -> ItemId {
     let mut place = ItemId { step: 0, item: 0 };
     for entry in log {
         match entry.event {

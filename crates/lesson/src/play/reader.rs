@@ -1,12 +1,12 @@
 //! The reader of a lesson: their place in it, going on and back, and predictions.
 
-use crate::condition::Value;
+use crate::condition::ConditionValue;
 use crate::model::{Item, ItemId, Part, Prediction};
 use crate::place::{Decision, SavedChoice};
 use crate::prose::plain;
 use windtunnel_samples::{self as samples, Code};
 
-use super::{LessonEvent, LogEntry, Playthrough, WaitReason, place_after};
+use super::{LessonEvent, PlayedEntry, Playthrough, WaitReason, place_after};
 
 /// The state of an item, for the reader.
 #[derive(Debug, Clone, PartialEq)]
@@ -32,14 +32,14 @@ pub struct PredictionState {
 #[derive(Debug, Clone, PartialEq)]
 pub struct EngineAnswer {
     /// The value of the question's query.
-    pub value: Value,
+    pub value: ConditionValue,
     /// The index of the choice with that value, if there is one.
     pub choice: Option<usize>,
 }
 
 impl Playthrough {
     /// Returns the entries that the reader has passed.
-    fn passed_entries(&self) -> &[LogEntry] {
+    fn passed_entries(&self) -> &[PlayedEntry] {
         &self.log[..self.seen]
     }
 
@@ -97,8 +97,8 @@ impl Playthrough {
 
     /// Returns the entries of the reader's step that they have seen, even if they have stepped back in
     /// history.
-    fn shown_entries_of_step(&self) -> &[LogEntry] {
-        let entered = |entry: &LogEntry| matches!(entry.event, LessonEvent::Entered(_));
+    fn shown_entries_of_step(&self) -> &[PlayedEntry] {
+        let entered = |entry: &PlayedEntry| matches!(entry.event, LessonEvent::Entered(_));
         let from = self.passed_entries().iter().rposition(entered).unwrap_or(0);
         let until = self.log.iter().skip(from + 1).position(entered);
         let until = until.map_or(self.log.len(), |more| from + 1 + more);
@@ -164,7 +164,7 @@ impl Playthrough {
     }
 
     /// Returns its log, each entry with the step it belongs to.
-    pub fn log_by_step(&self) -> impl Iterator<Item = (usize, &LogEntry)> {
+    pub fn log_by_step(&self) -> impl Iterator<Item = (usize, &PlayedEntry)> {
         let mut step = 0;
         self.log.iter().map(move |entry| {
             if let LessonEvent::Entered(entered) = entry.event {
@@ -175,7 +175,7 @@ impl Playthrough {
     }
 
     /// Returns the items that were passed, each with its place and its entry.
-    pub fn passed_items(&self) -> impl Iterator<Item = (ItemId, &Item, &LogEntry)> {
+    pub fn passed_items(&self) -> impl Iterator<Item = (ItemId, &Item, &PlayedEntry)> {
         self.log_by_step().filter_map(|(step, entry)| match entry.event {
             LessonEvent::Passed(item) => {
                 Some((ItemId { step, item }, self.lesson.item(ItemId { step, item })?, entry))
@@ -250,7 +250,7 @@ impl Playthrough {
 
     /// Goes on to the next step. If it was entered before, returns the entry to go to; at the end of the log,
     /// enters it at this moment of the world. Nothing if the step is not over yet.
-    pub fn next(&mut self, world: &windtunnel_engine::world::World) -> Option<LogEntry> {
+    pub fn next(&mut self, world: &windtunnel_engine::world::World) -> Option<PlayedEntry> {
         let step = self.step();
         if step < self.furthest_step()
             && let Some(entry) = self.go_to(step + 1)
@@ -268,7 +268,7 @@ impl Playthrough {
     }
 
     /// Goes to the last entry of a step that was entered before, and returns it.
-    pub fn go_to(&mut self, step: usize) -> Option<LogEntry> {
+    pub fn go_to(&mut self, step: usize) -> Option<PlayedEntry> {
         let last = self.last_log_index_of(step)?;
         let entry = self.log.get(last)?.clone();
         self.followed = entry.position;
@@ -311,7 +311,7 @@ impl Playthrough {
 
     /// Restarts the reader's step: its questions and tasks are open again, and everything later is removed.
     /// Returns the entry to go to, on a new branch.
-    pub fn restart(&mut self) -> Option<LogEntry> {
+    pub fn restart(&mut self) -> Option<PlayedEntry> {
         let step = self.step();
         let place = self.log_index_of(&LessonEvent::Entered(step))?;
         let entry = self.log.get(place)?.clone();
@@ -353,7 +353,7 @@ impl Playthrough {
             // the previous one.
             let before = self.log.partition_point(|entry| entry.position < position);
             let mut later = self.log.iter().skip(before);
-            let is_later = |entry: &LogEntry| {
+            let is_later = |entry: &PlayedEntry| {
                 entry.position > position || matches!(entry.event, LessonEvent::Entered(_))
             };
             self.seen = later.position(is_later).map_or(self.log.len(), |n| before + n).max(1);

@@ -40,7 +40,7 @@ impl Fixture {
         view.best().unwrap().stream.store().state().messages
     }
 
-    fn seek_to(&mut self, entry: &LogEntry) {
+    fn seek_to(&mut self, entry: &PlayedEntry) {
         self.history.seek(entry.position);
         self.history.idle_until(entry.at);
     }
@@ -69,7 +69,7 @@ fn a_lesson_waits_for_the_reader_the_engine_and_the_learner() {
     );
     assert_eq!(fixture.run(), WaitReason::Next);
     assert_eq!((fixture.messages(), fixture.items()), (2, vec![0, 1, 2, 3, 4]));
-    let answer = Some(EngineAnswer { value: Value::Number(2), choice: Some(0) });
+    let answer = Some(EngineAnswer { value: ConditionValue::Number(2), choice: Some(0) });
     assert_eq!(fixture.play.prediction_state(1), PredictionState { chosen: Some(Some(1)), answer });
     assert!(!fixture.play.choose(1, Some(0)), "it is answered already");
     assert!(fixture.play.next(fixture.history.cursor()).is_some());

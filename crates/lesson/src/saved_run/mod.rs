@@ -12,7 +12,7 @@ use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::nats::limits::{LimitError, check_count};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, World};
-use windtunnel_what_if::{Change, Run};
+use windtunnel_what_if::{Change, RecordedRun};
 
 use super::controls::Values;
 use super::limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES, PackError, pack};
@@ -319,8 +319,8 @@ impl SavedRun {
     ///
     /// # Errors
     /// It has no starting world.
-    pub fn run(&self) -> Result<Run, FormatError> {
-        Ok(Run { topology: self.topology()?, inputs: self.inputs(), end: self.position })
+    pub fn run(&self) -> Result<RecordedRun, FormatError> {
+        Ok(RecordedRun { topology: self.topology()?, inputs: self.inputs(), end: self.position })
     }
 
     /// Returns whether saving this in place of an earlier run would lose some of that one, as after an action

@@ -3,7 +3,7 @@
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ConsumerView, World};
-use windtunnel_query::copies::promotion::{Origin, Promoted};
+use windtunnel_query::copies::promotion::{FormerOrigin, Promoted};
 use windtunnel_text::list;
 
 use super::step::{Advice, AdviceStep, named};
@@ -14,7 +14,7 @@ const CREATE_COMMAND: &str = "consumer add {stream} ?{name} --deliver=?{start} -
 
 /// Adds a note that consumers do not move with a promotion, and a step that creates the first missing one.
 pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice) {
-    let (Origin::Old(origin), None) =
+    let (FormerOrigin::Old(origin), None) =
         (&promoted.origin, BucketKind::from_stream_name(promoted.stream.name))
     else {
         return;

@@ -1,7 +1,7 @@
 //! The other streams that mirror or source a former origin: a promotion does not redirect them.
 
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::copies::promotion::{Origin, Promoted, is_same};
+use windtunnel_query::copies::promotion::{FormerOrigin, Promoted, is_same};
 
 use super::step::{Advice, named};
 
@@ -20,7 +20,7 @@ fn copies<'a>(world: &'a World, promoted: &Promoted<'_>) -> Vec<StreamView<'a>> 
 
 /// Names the streams that still copy from the old origin, and not from the promoted stream.
 pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice) {
-    let Origin::Old(origin) = &promoted.origin else { return };
+    let FormerOrigin::Old(origin) = &promoted.origin else { return };
     let old = named(world, origin);
     let new = named(world, &promoted.stream);
     for copy in copies(world, promoted).iter().filter(|copy| !promoted.feeds(world, copy)) {

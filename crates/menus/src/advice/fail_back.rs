@@ -8,7 +8,7 @@ use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_query::copies::fence::is_fenced;
-use windtunnel_query::copies::promotion::{Missing, Origin, Promoted};
+use windtunnel_query::copies::promotion::{FormerOrigin, Missing, Promoted};
 use windtunnel_text::count;
 
 use super::copies::warnings;
@@ -44,41 +44,41 @@ pub(super) fn advise(world: &World, promoted: &Promoted<'_>, advice: &mut Advice
         format!("{new} is the origin again. If you moved apps to {origin_region}, move them back.")
     };
     let (note, step) = match &promoted.origin {
-        Origin::Old(origin) if is_home => {
+        FormerOrigin::Old(origin) if is_home => {
             let (next, step) = next_step_with_old_origin(world, promoted, origin);
             (format!("{home_note} {next}"), step)
         }
-        Origin::Old(origin) => {
+        FormerOrigin::Old(origin) => {
             let (next, step) = next_step_with_old_origin(world, promoted, origin);
             (format!("{new} has taken over from {}. {next}", named(world, origin)), step)
         }
         // Within one JetStream, a mirror back would be an ordinary mirror or a move, so there is no advice.
-        Origin::Gone
+        FormerOrigin::Gone
             if shares_jetstream(world, promoted.stream.cluster, promoted.origin_cluster) =>
         {
             return;
         }
-        Origin::Gone if is_home => {
+        FormerOrigin::Gone if is_home => {
             let note = format!(
                 "{home_note} To be ready for the next outage, mirror it to {origin_region} again."
             );
             (note, mirror_back(world, promoted, "Mirror to {region} again"))
         }
-        Origin::Gone => {
+        FormerOrigin::Gone => {
             let step = mirror_back(world, promoted, "Mirror back to {region}");
             (format!("To fail back, mirror {new} to {origin_region}."), step)
         }
-        Origin::Mirror(mirror) if is_fenced(world, &promoted.stream) => {
+        FormerOrigin::Mirror(mirror) if is_fenced(world, &promoted.stream) => {
             (format!("{new} is fenced. Promote {} to take over.", named(world, mirror)), None)
         }
-        Origin::Mirror(mirror) if is_home => (
+        FormerOrigin::Mirror(mirror) if is_home => (
             format!(
                 "Failback is complete: {new} is the origin again, and {} mirrors it.",
                 named(world, mirror)
             ),
             None,
         ),
-        Origin::Mirror(mirror) => {
+        FormerOrigin::Mirror(mirror) => {
             let mirror = named(world, mirror);
             let note =
                 format!("{mirror} mirrors {new}. To switch to it, fence first, then promote it.");

@@ -16,7 +16,8 @@ use windtunnel_events::kinds::went_wrong;
 use windtunnel_menus::buttons::publish_action;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::{
-    Action, ActionKind, Inspection, Row, Section, SettingRow, SettingsPanel, Stat, Tab, Tone,
+    Action, Inspection, InspectorActionKind, Row, Section, SettingRow, SettingsPanel, Stat, Tab,
+    Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::apps::activity;
@@ -97,7 +98,7 @@ fn actions(world: &World, app: ProcId) -> Vec<Action> {
     let is_console = world.client_spec(app).is_some_and(|spec| spec.shown_role() == Role::Console);
     if world.program(app).is_some() || (client.is_some() && !is_console) {
         let input = Input::RemoveClient { client: name.to_owned() };
-        actions.push(Action::new(format!("Remove {name}"), ActionKind::Remove, input));
+        actions.push(Action::new(format!("Remove {name}"), InspectorActionKind::Remove, input));
     }
     actions
 }
@@ -106,9 +107,9 @@ fn actions(world: &World, app: ProcId) -> Vec<Action> {
 fn switch_action(name: &str, client: Option<&Client>) -> Option<Action> {
     let on = client?.app()?.behaviour().is_running();
     let (label, kind, value) = if on {
-        ("Switch off", ActionKind::Off, "off")
+        ("Switch off", InspectorActionKind::Off, "off")
     } else {
-        ("Switch on", ActionKind::On, "on")
+        ("Switch on", InspectorActionKind::On, "on")
     };
     let client = name.to_owned();
     let setting = "running".to_owned();

@@ -8,7 +8,7 @@ use windtunnel_query::Entity;
 use windtunnel_query::format::{age, brief, size, time_left};
 use windtunnel_query::names::Names;
 use windtunnel_query::stores::bucket;
-use windtunnel_query::stores::bucket::Loss;
+use windtunnel_query::stores::bucket::RefusedUpdate;
 use windtunnel_query::streams::stream_content::{self, Stream};
 use windtunnel_text::{escaped, grouped};
 
@@ -45,7 +45,7 @@ pub(super) fn sections(
         more: bucket.keys.len().saturating_sub(max_rows),
         empty: "No keys. To add one, press Put.",
     };
-    let losses = Loss::all(names, view.name, &bucket);
+    let losses = RefusedUpdate::all(names, view.name, &bucket);
     let rejected = (!losses.is_empty()).then(|| rejected_updates(names, &losses));
     entries::sections(names, view, contents, rejected, bucket.left_out)
 }
@@ -95,7 +95,7 @@ fn key_entry(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key
 }
 
 /// Returns the refused updates, the last one first.
-fn rejected_updates(names: Names<'_>, losses: &[(String, Loss)]) -> Section {
+fn rejected_updates(names: Names<'_>, losses: &[(String, RefusedUpdate)]) -> Section {
     let now = names.world().now();
     let revision = |seq: u64| if seq == 0 { "none".to_owned() } else { seq.to_string() };
     let rows = losses.iter().rev().map(|(key, loss)| Row {

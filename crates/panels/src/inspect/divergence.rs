@@ -1,7 +1,7 @@
 //! The messages that a promoted mirror and its former origin have under the same sequence.
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::results::Side;
+use windtunnel_engine::world::results::DivergedStream;
 use windtunnel_model::{Row, Section};
 use windtunnel_query::Entity;
 use windtunnel_query::names::Names;
@@ -22,7 +22,7 @@ pub(super) fn sections(
         .iter()
         .find(|divergence| divergence.other(cluster, stream).is_some() && divergence.differs(seq));
     let Some(divergence) = found else { return Vec::new() };
-    let side = |side: &Side<'_>| {
+    let side = |side: &DivergedStream<'_>| {
         let message = get(side.stream, seq)?;
         let cluster = side.cluster;
         let stream = side.name;

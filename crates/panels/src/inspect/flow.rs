@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
+use windtunnel_engine::jetstream::sourcing::{Phase, SourcingKind};
 use windtunnel_engine::nats::api::to_json_text;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
@@ -104,8 +104,8 @@ fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
     list.push(fact(
         "sequences",
         match flow.kind {
-            Kind::Mirror => "the same as in the origin",
-            Kind::Source => "new ones; the original is in the Nats-Stream-Source header",
+            SourcingKind::Mirror => "the same as in the origin",
+            SourcingKind::Source => "new ones; the original is in the Nats-Stream-Source header",
         },
     ));
     list

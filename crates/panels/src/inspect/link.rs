@@ -5,7 +5,7 @@ use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{BLOCK, CUT};
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{
-    Action, ActionKind, Fact, Inspection, LinkProperty, Row, Section, Tab, Tone,
+    Action, Fact, Inspection, InspectorActionKind, LinkProperty, Row, Section, Tab, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::loss;
@@ -111,13 +111,16 @@ fn actions(a: &str, b: &str, faulty: bool) -> Vec<Action> {
         return vec![heal_action(a, b)];
     }
     let label = format!("Block traffic to {b}");
-    vec![cut_action(a, b), Action::new(label, ActionKind::Fault(&BLOCK), BLOCK.between(a, b))]
+    vec![
+        cut_action(a, b),
+        Action::new(label, InspectorActionKind::Fault(&BLOCK), BLOCK.between(a, b)),
+    ]
 }
 
 pub(super) fn heal_action(a: &str, b: &str) -> Action {
-    Action::new("Heal", ActionKind::Heal, Input::Heal { a: a.to_owned(), b: b.to_owned() })
+    Action::new("Heal", InspectorActionKind::Heal, Input::Heal { a: a.to_owned(), b: b.to_owned() })
 }
 
 pub(super) fn cut_action(a: &str, b: &str) -> Action {
-    Action::new("Cut", ActionKind::Fault(&CUT), CUT.between(a, b))
+    Action::new("Cut", InspectorActionKind::Fault(&CUT), CUT.between(a, b))
 }

@@ -1,13 +1,13 @@
 //! Building blocks of inspections.
 
 use serde_json::Value;
-use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::nats::Headers;
 use windtunnel_engine::server::{GroupRaft, Server};
 use windtunnel_engine::world::Input;
 use windtunnel_engine::world::faults::{CRASH, PAUSE};
-use windtunnel_model::{Action, ActionKind, Badge, Fact, Row, Section, Stat, Tab, Tone};
+use windtunnel_model::{Action, Badge, Fact, InspectorActionKind, Row, Section, Stat, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::format::brief;
 use windtunnel_query::names::Names;
@@ -142,16 +142,16 @@ pub(super) fn headers_table(headers: Option<&Headers>) -> Section {
 pub(super) fn process_actions(name: &str, short: &str, state: Option<ProcState>) -> Vec<Action> {
     let process = name.to_owned();
     let action = |what: &str, kind, input| Action::new(format!("{what} {short}"), kind, input);
-    let kill = action("Kill", ActionKind::Fault(&CRASH), CRASH.at(process.clone()));
+    let kill = action("Kill", InspectorActionKind::Fault(&CRASH), CRASH.at(process.clone()));
     match state {
         Some(ProcState::Up) => {
-            vec![kill, action("Pause", ActionKind::Fault(&PAUSE), PAUSE.at(process))]
+            vec![kill, action("Pause", InspectorActionKind::Fault(&PAUSE), PAUSE.at(process))]
         }
         Some(ProcState::Paused) => {
-            vec![kill, action("Resume", ActionKind::Resume, Input::Resume { process })]
+            vec![kill, action("Resume", InspectorActionKind::Resume, Input::Resume { process })]
         }
         Some(ProcState::Down) | None => {
-            vec![action("Restart", ActionKind::Restart, Input::Restart { process })]
+            vec![action("Restart", InspectorActionKind::Restart, Input::Restart { process })]
         }
     }
 }
@@ -160,9 +160,9 @@ pub(super) fn process_actions(name: &str, short: &str, state: Option<ProcState>)
 pub(super) fn role(raft: &GroupRaft, state: Option<ProcState>) -> &'static str {
     match (state, raft.role()) {
         (Some(ProcState::Down) | None, _) => "down",
-        (_, Role::Leader) => "leader",
-        (_, Role::Candidate) => "candidate",
-        (_, Role::Follower) => "follower",
+        (_, RaftRole::Leader) => "leader",
+        (_, RaftRole::Candidate) => "candidate",
+        (_, RaftRole::Follower) => "follower",
     }
 }
 

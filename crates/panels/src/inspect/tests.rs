@@ -4,7 +4,7 @@ use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::kernel::{EventId, ProcId, Span};
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_model::{
-    CellKind, LayoutHints, LinkKind, MarkState, Section, Stage, StoredEntry, StripState, Tab,
+    CellKind, LayoutHints, LinkLineKind, MarkState, Section, Stage, StoredEntry, StripState, Tab,
     TimerKind,
 };
 use windtunnel_query::Entity;
@@ -224,12 +224,15 @@ fn two_clusters_stand_apart_and_are_joined_by_the_links_in_use() {
             slots.fold(cluster, false);
         }
         let stage = draw(world, &mut slots, hints, None);
-        let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkKind::Leaf).collect();
+        let leafs: Vec<_> = stage.links.iter().filter(|l| l.kind == LinkLineKind::Leaf).collect();
         assert_eq!(leafs.len(), 1, "one line stands for the connections of all servers");
         assert!(leafs.iter().all(|link| link.connected));
         let unfolded = stage.clusters.iter().filter(|cluster| !cluster.fold.folded).count();
         assert!(unfolded > 0);
-        assert_eq!(stage.links.iter().filter(|l| l.kind == LinkKind::Route).count(), 3 * unfolded);
+        assert_eq!(
+            stage.links.iter().filter(|l| l.kind == LinkLineKind::Route).count(),
+            3 * unfolded
+        );
         let [a, b] = leafs[0].ends;
         for entity in [Entity::link(a, b), Entity::Server(a), Entity::Server(b)] {
             assert!(inspect(world, &entity, 50, &[]).is_some());

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Role, Story, Topic};
+use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Story, StoryRole, Topic};
 use windtunnel_diagnosis::status::describe_removal;
 use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::world::Event;
@@ -22,7 +22,7 @@ fn story(label: &str, sentence: CaptionBuilder) -> Story {
         process: None,
         weight: MIN_NOTABLE_WEIGHT,
         label: label.to_owned(),
-        role: Role::Step,
+        role: StoryRole::Step,
     }
 }
 

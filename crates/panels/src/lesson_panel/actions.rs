@@ -1,7 +1,7 @@
 //! The actions of a lesson, in words for its reader.
 
 use windtunnel_captions::input_sentence;
-use windtunnel_console::{Change, Parsed, parse};
+use windtunnel_console::{Parsed, WorldChange, parse};
 use windtunnel_engine::world::{Fault, Input, Role, World};
 use windtunnel_lesson::model::{ActionKind, LessonAction};
 use windtunnel_lesson::{Part, Playthrough};
@@ -17,25 +17,27 @@ pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
     Some(match &action.kind {
         ActionKind::Type { line, is_background: true } => ActionText::Typed(format!("{line} &")),
         ActionKind::Type { line, .. } => ActionText::Typed(line.clone()),
-        ActionKind::Input(input) | ActionKind::Change(Change::Input(input)) => input_text(input),
+        ActionKind::Input(input) | ActionKind::Change(WorldChange::Input(input)) => {
+            input_text(input)
+        }
         // The lesson's own text says what changes, or what it waits for.
         ActionKind::ChangeSettings { .. } | ActionKind::Await(_) | ActionKind::Fill(_) => {
             return None;
         }
-        ActionKind::Change(Change::Leader { fault, stream, .. }) => {
+        ActionKind::Change(WorldChange::Leader { fault, stream, .. }) => {
             let at = vec![format!("the server that leads {stream}")];
             input_text(&Input::Fault(Fault { at, ..fault.clone() }))
         }
-        ActionKind::Change(Change::Dark { cluster, .. }) => {
+        ActionKind::Change(WorldChange::Dark { cluster, .. }) => {
             ActionText::Fault(format!("All servers in {cluster} crash."))
         }
-        ActionKind::Change(Change::AddApp(app)) => {
+        ActionKind::Change(WorldChange::AddApp(app)) => {
             ActionText::Described(format!("A {} is added.", app.kind))
         }
-        ActionKind::Change(Change::MoveApp(moved)) => {
+        ActionKind::Change(WorldChange::MoveApp(moved)) => {
             ActionText::Described(format!("{} moves.", moved.app))
         }
-        ActionKind::Change(Change::Link { a, b, .. }) => {
+        ActionKind::Change(WorldChange::Link { a, b, .. }) => {
             ActionText::Described(format!("The link {a} – {b} changes."))
         }
     })

@@ -11,7 +11,7 @@ use windtunnel_lesson::{ItemState, Judgement, Lesson, Part, Playthrough, WaitRea
 use windtunnel_model::controls::PlaygroundView;
 use windtunnel_model::lesson::{
     AskView, ChoiceView, DesignView, ExerciseView, GoalView, LessonItem, LessonView, MissView,
-    NextStep, Panels, StepDot, TestState, TestView, Verdict, WordsView,
+    NextStep, Panels, PredictionVerdict, StepDot, TestState, TestView, WordsView,
 };
 use windtunnel_samples as samples;
 
@@ -226,9 +226,9 @@ impl PanelContext<'_> {
             is_open: state.answer.is_none(),
             declined: state.chosen == Some(None),
             verdict: right.map(|right| match chosen {
-                None => Verdict::Seen,
-                Some(_) if chosen == right => Verdict::Right,
-                Some(_) => Verdict::Wrong,
+                None => PredictionVerdict::Seen,
+                Some(_) if chosen == right => PredictionVerdict::Right,
+                Some(_) => PredictionVerdict::Wrong,
             }),
         })
     }

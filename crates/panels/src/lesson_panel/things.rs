@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::condition::{Query, Selector};
-use windtunnel_lesson::prose::{EntityKind, StyledText, Target};
+use windtunnel_lesson::prose::{EntityKind, LinkTarget, StyledText};
 use windtunnel_model::lesson::WordsView;
 use windtunnel_query::Entity;
 
@@ -22,14 +22,14 @@ impl Things<'_> {
                 emphasis: words.emphasis,
                 code: words.code,
                 entity: match &words.target {
-                    Some(Target::Entity(thing, name)) => self.linked_entity(*thing, name),
-                    Some(Target::Page(_) | Target::Relative(_)) => None,
+                    Some(LinkTarget::Entity(thing, name)) => self.linked_entity(*thing, name),
+                    Some(LinkTarget::Page(_) | LinkTarget::Relative(_)) => None,
                     None if words.code => self.named(&words.text),
                     None => None,
                 },
-                follows: matches!(words.target, Some(Target::Entity(EntityKind::Follow, _))),
+                follows: matches!(words.target, Some(LinkTarget::Entity(EntityKind::Follow, _))),
                 url: match &words.target {
-                    Some(Target::Page(url) | Target::Relative(url)) => Some(url.clone()),
+                    Some(LinkTarget::Page(url) | LinkTarget::Relative(url)) => Some(url.clone()),
                     _ => None,
                 },
                 term: None,

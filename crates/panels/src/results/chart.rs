@@ -11,7 +11,7 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::{FaultOrigin, Measure};
 use windtunnel_model::{Point, rounded};
 use windtunnel_shapes::Shape;
-use windtunnel_shapes::plot::{Steps, percent, round_up, rule, stretched_box, text};
+use windtunnel_shapes::plot::{StepLine, percent, round_up, rule, stretched_box, text};
 
 use super::Runs;
 use super::axis::TimeAxis;
@@ -94,7 +94,7 @@ struct FaultBand {
 
 /// A chart with its data.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Chart {
+pub struct ResultsChart {
     /// What it shows.
     pub kind: ChartKind,
     /// Its time axis.
@@ -109,7 +109,7 @@ pub struct Chart {
     cursor: Time,
 }
 
-impl Chart {
+impl ResultsChart {
     /// Returns a chart, unless it would be empty.
     pub(super) fn new(kind: ChartKind, runs: &Runs) -> Option<Self> {
         let (_, shown) = runs.all.get(runs.on_stage)?;
@@ -245,7 +245,7 @@ impl Chart {
     fn path(&self, line: &Line, top: f64) -> String {
         let (start, end) = line.times;
         let place = |index: usize| self.axis.place(end.min(start + self.interval * index as u64));
-        Steps::new(&line.values, top, place).line()
+        StepLine::new(&line.values, top, place).line()
     }
 
     fn fault_marks(&self) -> impl Iterator<Item = Shape> {

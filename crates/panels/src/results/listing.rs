@@ -7,7 +7,7 @@ use windtunnel_engine::world::results::{
 use windtunnel_query::format::clock;
 use windtunnel_text::{count, escaped, grouped, list};
 
-use super::{Chart, Figure, Runs, period_length};
+use super::{Figure, ResultsChart, Runs, period_length};
 
 /// The number of messages that are listed, at most.
 const MAX_LISTED: usize = 100;
@@ -35,14 +35,14 @@ pub struct ListingRow {
     /// Its time, as on the playback bar.
     pub time: String,
     /// The moment it leads to.
-    pub target: Target,
+    pub target: RowTarget,
     /// A text for each column.
     pub cells: Vec<String>,
 }
 
 /// The moment that a row links to. It is not identified by an event, because history may forget events.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Target {
+pub enum RowTarget {
     /// A position in its history.
     Position(u64),
     /// A virtual time.
@@ -83,11 +83,11 @@ impl Runs {
     }
 
     /// Returns the values of a chart, with a row for each change.
-    pub fn list_chart(&self, chart: &Chart) -> Listing {
+    pub fn list_chart(&self, chart: &ResultsChart) -> Listing {
         let names = chart.lines.iter().map(|line| line.name.clone());
         let row = |(at, mut cells, faults): (Time, Vec<String>, String)| {
             cells.push(faults);
-            ListingRow { time: clock(at), target: Target::Time(at), cells }
+            ListingRow { time: clock(at), target: RowTarget::Time(at), cells }
         };
         let mut rows: Vec<ListingRow> = chart.intervals().map(row).collect();
         rows.dedup_by(|later, earlier| later.cells == earlier.cells);
@@ -115,14 +115,14 @@ fn period_row(period: &Period) -> ListingRow {
         what.push_str(" It has received no answer since.");
     }
     let time = clock(period.from.at);
-    let target = Target::Position(period.from.position);
+    let target = RowTarget::Position(period.from.position);
     ListingRow { time, target, cells: vec![period.name().to_owned(), what] }
 }
 
 fn message_row(CountedMessage { moment, message }: &CountedMessage<'_>) -> ListingRow {
     let name = format!("{} {}", message.subject, escaped(&message.excerpt, MAX_PAYLOAD_CHARS));
     let time = clock(moment.at);
-    let target = Target::Position(moment.position);
+    let target = RowTarget::Position(moment.position);
     ListingRow { time, target, cells: vec![name, story(message)] }
 }
 

@@ -13,8 +13,8 @@ use windtunnel_query::format::spoken;
 use windtunnel_text::grouped;
 
 pub use axis::TimeAxis;
-pub use chart::{Chart, ChartKind};
-pub use listing::{Listing, ListingRow, Target};
+pub use chart::{ChartKind, ResultsChart};
+pub use listing::{Listing, ListingRow, RowTarget};
 
 /// The sentence that explains when two publishes count as the same message.
 pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if \
@@ -229,9 +229,9 @@ impl Runs {
 
     /// Returns the charts that have something to show. Those in which two runs differ most come first,
     /// since a low drawer has room for only two.
-    pub fn charts(&self) -> Vec<Chart> {
-        let mut charts: Vec<Chart> =
-            ChartKind::ALL.into_iter().filter_map(|kind| Chart::new(kind, self)).collect();
+    pub fn charts(&self) -> Vec<ResultsChart> {
+        let mut charts: Vec<ResultsChart> =
+            ChartKind::ALL.into_iter().filter_map(|kind| ResultsChart::new(kind, self)).collect();
         charts.sort_by(|a, b| b.difference().total_cmp(&a.difference()));
         charts
     }

@@ -7,7 +7,7 @@ use windtunnel_engine::world::results::{Count, Downtime};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_testing::worlds;
 
-use super::{Figure, Runs, Target, TimeAxis};
+use super::{Figure, RowTarget, Runs, TimeAxis};
 
 /// What happens to the ack of the first publish.
 enum FirstAck {
@@ -125,7 +125,7 @@ fn a_listing_names_the_duplicate_and_leads_to_its_moment() {
     let [row] = &listing.rows[..] else { panic!("{listing:?}") };
     let story = "checkout sent it 2 times and got an ack. ORDERS stored it as 1 and 2.";
     assert_eq!(row.cells, ["orders.new one", story]);
-    assert!(matches!(row.target, Target::Position(position) if position < world.position()));
+    assert!(matches!(row.target, RowTarget::Position(position) if position < world.position()));
 }
 
 #[test]

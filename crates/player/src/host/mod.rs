@@ -31,31 +31,32 @@ pub enum Request {
         /// The step, from 1.
         step: Option<usize>,
     },
-    /// Does what Page down does in a presentation, or else reports [`Report::End`].
+    /// Does what Page down does in a presentation, or else reports [`HostReport::End`].
     Next,
-    /// Does what Page up does in a presentation, or else reports [`Report::End`].
+    /// Does what Page up does in a presentation, or else reports [`HostReport::End`].
     Previous,
     /// Replaces the content of the embed.
     Open {
         /// The content to show.
         #[serde(flatten)]
-        content: Content,
+        content: HostContent,
         /// The address of a third-party lesson's file, for its relative links.
         base: Option<String>,
     },
-    /// Asks for [`Report::State`].
+    /// Asks for [`HostReport::State`].
     GetState,
     /// Restores a saved state of the lesson or playground that is shown.
     SetState {
-        /// The text of a [`Report::State`]; an empty one stands for the beginning.
+        /// The text of a [`HostReport::State`]; an empty one stands for the beginning.
         state: String,
     },
 }
 
 /// Something that a host can open.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Content {
+// The error that a host gets for a request without content has this name.
+#[serde(rename = "Content", rename_all = "camelCase")]
+pub enum HostContent {
     /// A lesson, by its name.
     Lesson(String),
     /// A talk, by its name.
@@ -73,7 +74,7 @@ pub enum Content {
 /// A message to the host. Steps count from 1, and a lesson's name is its file without `.md`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-pub enum Report {
+pub enum HostReport {
     /// A step is shown.
     Step {
         /// The lesson's name.
@@ -140,7 +141,7 @@ pub struct Solved {
     pub of: usize,
 }
 
-/// A [`Content`], as far as it can be prepared without the browser.
+/// A [`HostContent`], as far as it can be prepared without the browser.
 #[derive(Debug, Clone)]
 pub enum PreparedContent {
     /// The lesson in this file, which has yet to be fetched.
@@ -165,7 +166,7 @@ impl Request {
     }
 }
 
-impl Content {
+impl HostContent {
     /// Resolves the content as far as that is possible without the browser.
     ///
     /// # Errors

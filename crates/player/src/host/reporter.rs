@@ -6,8 +6,8 @@ use std::sync::Arc;
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
 
 use super::state::{self, Answers, StateError};
-use super::{Report, Score, Solved};
-use crate::player::{ActionState, Player, Revision, Source};
+use super::{HostReport, Score, Solved};
+use crate::player::{ActionState, Player, SessionFingerprint, SessionSource};
 
 /// The learner's progress in the lesson that is shown, as far as the host has heard of it.
 #[derive(Debug, Default)]
@@ -23,15 +23,15 @@ pub struct Reporter {
     /// The tasks that were done when the lesson was opened, likewise.
     done_before: BTreeSet<ItemId>,
     /// The first answers whose result the learner has yet to see.
-    unreported: Vec<Report>,
+    unreported: Vec<HostReport>,
     /// The index of the step that was reported last.
     step: Option<usize>,
     /// The revision of the lesson when its state was last reported at rest.
-    logged: Option<Revision>,
+    logged: Option<SessionFingerprint>,
     /// The completion that was reported last.
-    completed: Option<Report>,
+    completed: Option<HostReport>,
     /// The revision of a playground whose state was reported last.
-    revision: Option<Revision>,
+    revision: Option<SessionFingerprint>,
     /// True if the effects of an action were under way in that state.
     was_pending: bool,
     /// True if the latest state had no room for the user's actions.
@@ -50,7 +50,7 @@ impl Reporter {
     }
 
     /// Returns the reports since the last call. Call it after every command and tick.
-    pub fn poll(&mut self, player: &Player) -> Vec<Report> {
+    pub fn poll(&mut self, player: &Player) -> Vec<HostReport> {
         if let Some(playground) = player.playback().playground() {
             return self.poll_playground(player, playground);
         }
@@ -69,7 +69,7 @@ impl Reporter {
             if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
                 self.answers.insert(question, correct);
                 let step = question.step + 1;
-                self.unreported.push(Report::Answered { lesson: name(), step, correct });
+                self.unreported.push(HostReport::Answered { lesson: name(), step, correct });
             }
         }
         self.answered = verdicts.into_keys().collect();
@@ -90,7 +90,7 @@ impl Reporter {
         if has_step_changed && let Some(shown) = lesson.steps.get(step) {
             let of = lesson.steps.len();
             let title = shown.title.clone();
-            reports.push(Report::Step { lesson: name(), step: step + 1, of, title });
+            reports.push(HostReport::Step { lesson: name(), step: step + 1, of, title });
         }
         let logged = is_at_rest.then(|| player.playback().revision());
         if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
@@ -107,21 +107,21 @@ impl Reporter {
         self.lacks_actions
     }
 
-    fn report_state(&mut self, player: &Player, lesson: &Lesson) -> Report {
+    fn report_state(&mut self, player: &Player, lesson: &Lesson) -> HostReport {
         let state = state::encode_lesson(player, lesson, &self.answers);
         self.lacks_actions = state.lacks_actions;
-        Report::State { state: state.text }
+        HostReport::State { state: state.text }
     }
 
     /// Returns the report that a lesson is completed, unless the host has had the very same one.
-    fn report_completion(&mut self, lesson: &Lesson) -> Option<Report> {
+    fn report_completion(&mut self, lesson: &Lesson) -> Option<HostReport> {
         let count = |places: Vec<ItemId>| Solved {
             solved: places.iter().filter(|place| self.answers.get(place) == Some(&true)).count(),
             of: places.len(),
         };
         let questions = count(lesson.predictions().map(|(place, _)| place).collect());
         let tested = lesson.goals().filter(|(_, goal)| goal.is_tested());
-        let report = Report::Completed {
+        let report = HostReport::Completed {
             lesson: page::name(&lesson.file).to_owned(),
             score: Score { correct: questions.solved, of: questions.of },
             tasks: count(lesson.goals().map(|(place, _)| place).collect()),
@@ -132,7 +132,7 @@ impl Reporter {
 
     /// Reports the state of a playground after each action and again after its effects. The first action also
     /// counts as completing the playground.
-    fn poll_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<Report> {
+    fn poll_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<HostReport> {
         if self.file.as_ref() != Some(&playground.file) {
             *self = Self { file: Some(Arc::clone(&playground.file)), ..Self::default() };
         }
@@ -142,7 +142,7 @@ impl Reporter {
         let before = self.revision.replace(revision);
         if before.is_none() {
             let title = playground.title.clone();
-            reports.push(Report::Step { lesson, step: 1, of: 1, title });
+            reports.push(HostReport::Step { lesson, step: 1, of: 1, title });
         }
         let is_pending = player.playback().action_state() == ActionState::Spreading;
         let has_ended = std::mem::replace(&mut self.was_pending, is_pending) && !is_pending;
@@ -156,14 +156,14 @@ impl Reporter {
     }
 
     /// Returns the state of a player, or an error if that is too large.
-    pub fn state(&self, player: &Player) -> Report {
+    pub fn state(&self, player: &Player) -> HostReport {
         let state = match player.playback().lesson_or_playground() {
             Some(lesson) => Ok(state::encode_lesson(player, lesson, &self.answers).text),
             None => state::encode_run(player),
         };
         match state {
-            Ok(state) => Report::State { state },
-            Err(why) => Report::Error {
+            Ok(state) => HostReport::State { state },
+            Err(why) => HostReport::Error {
                 message: format!("This run is too large to save as a state: {why}."),
             },
         }
@@ -174,7 +174,7 @@ impl Reporter {
     ///
     /// # Errors
     /// The state is damaged, or belongs to something else.
-    pub fn restore(shown: &Player, text: &str) -> Result<(Source, Self), StateError> {
+    pub fn restore(shown: &Player, text: &str) -> Result<(SessionSource, Self), StateError> {
         let (source, answers) = state::restore(shown, text)?;
         Ok((source, Self { answers, ..Self::default() }))
     }

@@ -9,7 +9,7 @@ use windtunnel_lesson::place::Place;
 use windtunnel_lesson::saved_run::{self, FormatError, SavedRun};
 use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
 
-use crate::player::{LessonStart, Player, Source};
+use crate::player::{LessonStart, Player, SessionSource};
 
 /// The reason why a state cannot be restored.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -96,7 +96,7 @@ pub(super) fn encode_run(player: &Player) -> Result<String, FormatError> {
 
 /// Returns the source of a state of what `shown` plays, and the first answers. An empty text stands for the
 /// beginning.
-pub(super) fn restore(shown: &Player, text: &str) -> Result<(Source, Answers), StateError> {
+pub(super) fn restore(shown: &Player, text: &str) -> Result<(SessionSource, Answers), StateError> {
     if text.is_empty() {
         return Ok((shown.playback().beginning(), Answers::new()));
     }
@@ -106,7 +106,7 @@ pub(super) fn restore(shown: &Player, text: &str) -> Result<(Source, Answers), S
         if lesson.is_some() || run.start.as_deref() != Some(shown.playback().start_topology()) {
             return Err(StateError::OtherContent("a link with custom clusters".to_owned()));
         }
-        return Ok((Source::Saved(run), Answers::new()));
+        return Ok((SessionSource::Saved(run), Answers::new()));
     };
     let Some(lesson) = lesson.filter(|lesson| lesson.has_place(place)) else {
         if lesson.is_some_and(|lesson| lesson.is_third_party) {
@@ -124,5 +124,5 @@ pub(super) fn restore(shown: &Player, text: &str) -> Result<(Source, Answers), S
     // A run that had no room ends before its world begins.
     let start =
         if run.position == 0 { LessonStart::Step(place.step) } else { LessonStart::Saved(run) };
-    Ok((Source::Lesson(Arc::clone(lesson), start), answers))
+    Ok((SessionSource::Lesson(Arc::clone(lesson), start), answers))
 }

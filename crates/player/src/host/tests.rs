@@ -31,17 +31,17 @@ impl Embed {
     }
 
     /// Returns the new reports, apart from states.
-    fn poll_reports(&mut self) -> Vec<Report> {
+    fn poll_reports(&mut self) -> Vec<HostReport> {
         let mut reports = self.reporter.poll(&self.player);
         reports.retain(|report| {
-            let Report::State { state } = report else { return true };
+            let HostReport::State { state } = report else { return true };
             self.state.clone_from(state);
             false
         });
         reports
     }
 
-    fn play_to_rest(&mut self) -> Vec<Report> {
+    fn play_to_rest(&mut self) -> Vec<HostReport> {
         let mut reports = self.poll_reports();
         while self.player.is_active() {
             self.player.tick(100.0);
@@ -50,7 +50,7 @@ impl Embed {
         reports
     }
 
-    fn act(&mut self, command: LessonCommand) -> Vec<Report> {
+    fn act(&mut self, command: LessonCommand) -> Vec<HostReport> {
         let mut reports = self.poll_reports();
         self.player.dispatch(PlayerCommand::Lesson(command));
         reports.extend(self.play_to_rest());
@@ -59,12 +59,12 @@ impl Embed {
 
     fn get_state(&self) -> String {
         match self.reporter.state(&self.player) {
-            Report::State { state } => state,
+            HostReport::State { state } => state,
             other => panic!("{other:?}"),
         }
     }
 
-    fn set_state(&mut self, state: &str) -> Result<Vec<Report>, String> {
+    fn set_state(&mut self, state: &str) -> Result<Vec<HostReport>, String> {
         let (source, reporter) =
             Reporter::restore(&self.player, state).map_err(|why| why.to_string())?;
         (self.player, self.reporter) = (Player::open(source).unwrap(), reporter);
@@ -72,17 +72,17 @@ impl Embed {
     }
 }
 
-fn step(step: usize) -> Report {
+fn step(step: usize) -> HostReport {
     let title = ["First", "Second"][step - 1].to_owned();
-    Report::Step { lesson: "test".to_owned(), step, of: 2, title }
+    HostReport::Step { lesson: "test".to_owned(), step, of: 2, title }
 }
 
-fn answered(correct: bool) -> Report {
-    Report::Answered { lesson: "test".to_owned(), step: 1, correct }
+fn answered(correct: bool) -> HostReport {
+    HostReport::Answered { lesson: "test".to_owned(), step: 1, correct }
 }
 
-fn completed(correct: usize, solved: usize) -> Report {
-    Report::Completed {
+fn completed(correct: usize, solved: usize) -> HostReport {
+    HostReport::Completed {
         lesson: "test".to_owned(),
         score: Score { correct, of: 1 },
         tasks: Solved { solved, of: 1 },
@@ -150,10 +150,10 @@ fn the_state_that_comes_with_a_step_leads_to_that_step() {
     let mut embed = Embed::for_lesson(&lesson);
     embed.act(GoTo(1));
     let reports = embed.act(Choose(0, Some(0)));
-    assert!(matches!(reports[..], [Report::Answered { step: 2, .. }]), "{reports:?}");
+    assert!(matches!(reports[..], [HostReport::Answered { step: 2, .. }]), "{reports:?}");
     embed.player.dispatch(PlayerCommand::Lesson(Next));
     let reports = embed.poll_reports();
-    assert!(matches!(reports[..], [Report::Step { step: 3, .. }]), "{reports:?}");
+    assert!(matches!(reports[..], [HostReport::Step { step: 3, .. }]), "{reports:?}");
     assert!(embed.player.runner().is_showing());
     let first = embed.state.clone();
     embed.player.tick(100.0);
@@ -161,7 +161,7 @@ fn the_state_that_comes_with_a_step_leads_to_that_step() {
     assert_eq!(embed.play_to_rest(), []);
     for state in [first, halfway, embed.state] {
         let reports = Embed::for_lesson(&lesson).set_state(&state).unwrap();
-        assert!(matches!(reports[..], [Report::Step { step: 3, .. }]), "{reports:?}");
+        assert!(matches!(reports[..], [HostReport::Step { step: 3, .. }]), "{reports:?}");
     }
 }
 
@@ -334,5 +334,8 @@ fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
     embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
     embed.play_to_rest();
     let report = embed.reporter.state(&embed.player);
-    assert!(matches!(&report, Report::Error { message } if message.contains("4096")), "{report:?}");
+    assert!(
+        matches!(&report, HostReport::Error { message } if message.contains("4096")),
+        "{report:?}"
+    );
 }

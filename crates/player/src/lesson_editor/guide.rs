@@ -11,7 +11,7 @@ const PARTS: [&str; 4] =
 
 /// A piece of the guide.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Node {
+pub enum GuideNode {
     /// An HTML element, by its name, with its children.
     Element(&'static str, Vec<Self>),
     /// Plain text, not HTML.
@@ -19,7 +19,7 @@ pub enum Node {
 }
 
 /// Returns the short references of figures, playgrounds and lessons, and the full one.
-pub fn parts() -> [Vec<Node>; 4] {
+pub fn parts() -> [Vec<GuideNode>; 4] {
     let figure = from_heading(FIGURE, PARTS[0]);
     let full = from_heading(REFERENCE, PARTS[3]);
     [figure, section_of_course(PARTS[1]), section_of_course(PARTS[2]), full]
@@ -38,16 +38,18 @@ fn section_of_course(heading: &str) -> &'static str {
 }
 
 /// Reads up to the end of the element that has just begun. `cell` is the name of a table's cells in it.
-fn children(events: &mut Parser<'_>, cell: &'static str) -> Vec<Node> {
+fn children(events: &mut Parser<'_>, cell: &'static str) -> Vec<GuideNode> {
     let mut nodes = Vec::new();
     while let Some(event) = events.next() {
         nodes.push(match event {
-            Event::Start(Tag::TableHead) => Node::Element("tr", children(events, "th")),
-            Event::Start(tag) => Node::Element(name(&tag, cell), children(events, cell)),
+            Event::Start(Tag::TableHead) => GuideNode::Element("tr", children(events, "th")),
+            Event::Start(tag) => GuideNode::Element(name(&tag, cell), children(events, cell)),
             Event::End(_) => break,
-            Event::Code(code) => Node::Element("code", vec![Node::Text(code.into_string())]),
-            Event::Text(text) | Event::InlineHtml(text) => Node::Text(text.into_string()),
-            _ => Node::Text(" ".to_owned()),
+            Event::Code(code) => {
+                GuideNode::Element("code", vec![GuideNode::Text(code.into_string())])
+            }
+            Event::Text(text) | Event::InlineHtml(text) => GuideNode::Text(text.into_string()),
+            _ => GuideNode::Text(" ".to_owned()),
         });
     }
     nodes
@@ -82,8 +84,11 @@ mod tests {
     #[test]
     fn each_part_of_the_guide_begins_with_its_heading_and_has_tables() {
         for (part, heading) in parts().iter().zip(PARTS) {
-            assert_eq!(part[0], Node::Element("h2", vec![Node::Text(heading[3..].to_owned())]));
-            assert!(part.iter().any(|node| matches!(node, Node::Element("table", _))));
+            assert_eq!(
+                part[0],
+                GuideNode::Element("h2", vec![GuideNode::Text(heading[3..].to_owned())])
+            );
+            assert!(part.iter().any(|node| matches!(node, GuideNode::Element("table", _))));
         }
     }
 

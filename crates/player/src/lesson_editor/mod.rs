@@ -5,7 +5,7 @@ pub mod guide;
 
 use windtunnel_engine::world::Role;
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::third_party::Verdict;
+use windtunnel_lesson::third_party::ReviewVerdict;
 
 pub use drafts::{Drafts, OpenDraft};
 
@@ -67,7 +67,7 @@ pub fn range_of_line(text: &str, line: u32) -> (u32, u32) {
 
 /// Returns the step that the caret is in, given its place in UTF-16 units; none if the lesson cannot be
 /// played.
-pub fn step_at(verdict: &Verdict, text: &str, caret: u32) -> Option<usize> {
+pub fn step_at(verdict: &ReviewVerdict, text: &str, caret: u32) -> Option<usize> {
     let breaks = text.encode_utf16().take(caret as usize).filter(|unit| *unit == u16::from(b'\n'));
     let line = breaks.count() as u32 + 1;
     let steps = &verdict.lesson.as_ref().ok()?.steps;
@@ -75,7 +75,7 @@ pub fn step_at(verdict: &Verdict, text: &str, caret: u32) -> Option<usize> {
 }
 
 /// Returns the result of a review in a sentence or two.
-pub fn summary(verdict: &Verdict) -> String {
+pub fn summary(verdict: &ReviewVerdict) -> String {
     let errors = match verdict.errors().count() {
         0 if verdict.lesson.as_deref().is_ok_and(has_exercise) => {
             return "✓ No errors. Your code was not run: try it and your solution in the preview."

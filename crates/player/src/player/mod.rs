@@ -55,9 +55,9 @@ pub(crate) use programs::describe_library_change;
 pub use runner::Runner;
 pub use saving::opening::Opening;
 pub(crate) use saving::opening::open;
-pub(crate) use saving::replay::Status;
-pub use saving::session::Revision;
-pub use saving::source::{LessonStart, OpenError, Opened, Source};
+pub(crate) use saving::replay::ReplayStatus;
+pub use saving::session::SessionFingerprint;
+pub use saving::source::{LessonStart, OpenError, Opened, SessionSource};
 pub use view_state::ViewState;
 pub use view_state::figure::FIGURE_WIDTHS;
 

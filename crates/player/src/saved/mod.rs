@@ -6,9 +6,9 @@ mod work;
 
 use windtunnel_lesson::saved_run::FormatError;
 
-pub use programs::{Draft, ProgramDrafts};
-pub use progress::{LessonProgress, Progress};
-pub use work::{CUSTOM_TITLE, Label, SavedWork, Stamp};
+pub use programs::{ProgramDraft, ProgramDrafts};
+pub use progress::{CourseProgress, LessonProgress};
+pub use work::{CUSTOM_TITLE, SavedWork, Stamp, WorkLabel};
 
 /// The reason why the latest work is not saved. What was saved before stays.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -9,7 +9,7 @@ use windtunnel_model::lesson::ExerciseView;
 
 /// Code, and how to run it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Draft {
+pub struct ProgramDraft {
     /// The text in the editor.
     pub code: String,
     /// The language of the code.
@@ -20,7 +20,7 @@ pub struct Draft {
     pub is_sample: bool,
 }
 
-impl Draft {
+impl ProgramDraft {
     /// Returns the last fragment of a program.
     pub fn from_program(program: &ProgramView) -> Self {
         let code = program.fragments.last().map(|last| last.code.to_string()).unwrap_or_default();
@@ -51,7 +51,7 @@ pub struct ProgramDrafts {
     /// exists, the editor shows that one instead.
     pub follows_code: bool,
     /// The drafts, by the names of their programs.
-    pub all: BTreeMap<String, Draft>,
+    pub all: BTreeMap<String, ProgramDraft>,
     /// The code with which each exercise's draft began. Another exercise may have the same name.
     starts: BTreeMap<String, String>,
 }
@@ -71,7 +71,8 @@ impl ProgramDrafts {
         if code.is_some() || earlier_start != start {
             self.set_aside(&program, &[&earlier_start, &solution]);
         }
-        let draft = Draft { code: code.unwrap_or(start), language, region, is_sample: false };
+        let draft =
+            ProgramDraft { code: code.unwrap_or(start), language, region, is_sample: false };
         self.all.entry(program.clone()).or_insert(draft);
         self.show(program);
     }

@@ -22,12 +22,12 @@ pub enum LessonProgress {
 
 /// The progress in all lessons that were begun.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Progress {
+pub struct CourseProgress {
     /// The progress in each lesson, by its file.
     pub lessons: BTreeMap<String, LessonProgress>,
 }
 
-impl Progress {
+impl CourseProgress {
     /// Returns the progress in a lesson, if it was begun.
     pub fn get(&self, file: &str) -> Option<LessonProgress> {
         self.lessons.get(file).copied()
@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn progress_only_goes_forward() {
-        let mut progress = Progress::default();
+        let mut progress = CourseProgress::default();
         assert!(!progress.record("a.md", Reached { step: 1, of: 5 }), "only opened");
         assert!(progress.record("a.md", Reached { step: 3, of: 5 }));
         assert!(!progress.record("a.md", Reached { step: 2, of: 5 }));
@@ -72,11 +72,11 @@ mod tests {
     #[test]
     fn the_json_of_stored_progress_stays_the_same() {
         let stored = r#"{"lessons":{"a.md":"done","b.md":{"reached":{"step":2,"of":5}}}}"#;
-        let progress = Progress {
+        let progress = CourseProgress {
             lessons: [("a.md".to_owned(), Done), ("b.md".to_owned(), Reached { step: 2, of: 5 })]
                 .into(),
         };
         assert_eq!(serde_json::to_string(&progress).unwrap(), stored);
-        assert_eq!(serde_json::from_str::<Progress>(stored).unwrap(), progress);
+        assert_eq!(serde_json::from_str::<CourseProgress>(stored).unwrap(), progress);
     }
 }

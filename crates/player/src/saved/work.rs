@@ -33,7 +33,7 @@ pub struct SavedWork {
     /// it.
     pub run: String,
     /// The content in which it was made.
-    pub label: Label,
+    pub label: WorkLabel,
     /// The names of its streams, by which the user can tell it from other work.
     pub streams: Vec<String>,
     /// The code in the tab *Program*.
@@ -52,7 +52,7 @@ pub struct SavedWork {
 
 /// The playground, lesson or link in which work was made.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Label {
+pub struct WorkLabel {
     /// Its title.
     title: String,
     /// A name by which a later visit to the same content finds the work.
@@ -72,7 +72,7 @@ pub struct Stamp {
     pub changed_at: u64,
 }
 
-impl Label {
+impl WorkLabel {
     /// Creates the label of some content, given the lesson or playground that it names.
     pub fn new(content: &PreparedContent, lesson: Option<&Lesson>) -> Self {
         let title = lesson.map_or(CUSTOM_TITLE, |lesson| &lesson.title);
@@ -133,7 +133,11 @@ impl SavedWork {
             ));
         }
         Ok(Self {
-            label: Label { markdown: work.label.markdown, is_from_link: true, ..Label::default() },
+            label: WorkLabel {
+                markdown: work.label.markdown,
+                is_from_link: true,
+                ..WorkLabel::default()
+            },
             stamp: None,
             has_changes: false,
             ..work
@@ -320,7 +324,8 @@ mod tests {
         let changed = playground(&TEMPLATE.replace("topology:", "seed: 77\ntopology:"));
         assert_ne!(changed.topology.seed, player.world().topology().seed);
         let again =
-            Player::open(Source::from_saved(read.decode_run().unwrap(), Some(changed))).unwrap();
+            Player::open(SessionSource::from_saved(read.decode_run().unwrap(), Some(changed)))
+                .unwrap();
         assert_eq!(again.world().digest(), player.world().digest());
         assert!(again.playback().playground().is_some());
     }

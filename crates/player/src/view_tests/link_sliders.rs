@@ -1,6 +1,6 @@
 //! The sliders of a selected link, and the inputs that they add to the log.
 
-use windtunnel_model::{LinkKind, LinkProperty, LinkSliders};
+use windtunnel_model::{LinkLineKind, LinkProperty, LinkSliders};
 
 use super::*;
 
@@ -27,7 +27,7 @@ fn one_input_changes_all_links_between_two_clusters_and_reset_takes_it_back() {
     assert_eq!(LinkProperty::Loss.text(&now), "5 %", "and the other stays");
     // One plate says so on the stage, not one for each of the three ways.
     let model = player.view_model();
-    let plates = model.stage.links.iter().filter(|line| line.kind == LinkKind::Leaf);
+    let plates = model.stage.links.iter().filter(|line| line.kind == LinkLineKind::Leaf);
     let plates: Vec<_> = plates.filter_map(|line| line.pill.as_ref()).collect();
     assert!(plates.iter().any(|plate| plate.label.text.contains("5 % lost")));
     assert!(plates.len() <= 2, "that of the first and that of the selected: {plates:?}");

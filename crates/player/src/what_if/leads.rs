@@ -6,7 +6,7 @@ use windtunnel_engine::world::results::{
     ConsumerLog, Count, Downtime, RemovalCause, Results, StreamKey,
 };
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_what_if::{ChangeKind, Target, kinds};
+use windtunnel_what_if::{ChangeKind, ConfigTarget, kinds};
 
 /// The reason why a setting leads, the strongest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -70,7 +70,7 @@ impl Leads {
 
     /// Returns the place of a target's setting among those that lead, if it has one.
     pub(super) fn rank(&self, world: &World, kind: &ChangeKind, target: &str) -> Option<usize> {
-        let target = Target::parse(target);
+        let target = ConfigTarget::parse(target);
         let stream = target.and_then(|it| {
             let jetstream = world.topology().jetstream_of(world.cluster_id(it.cluster)?);
             Some(StreamKey { jetstream, name: it.stream.into() })

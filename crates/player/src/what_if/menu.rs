@@ -3,10 +3,10 @@
 use windtunnel_engine::world::World;
 use windtunnel_model::lesson::WordsView;
 use windtunnel_text::short;
-use windtunnel_what_if::{CHANGES, Change, ChangeKind, Offer, Offers, Survey, Value};
+use windtunnel_what_if::{CHANGES, Change, ChangeKind, ChangeOffer, Offers, Survey, Value};
 
 use super::leads::Leads;
-use super::source::Source;
+use super::source::RunSource;
 
 /// The most rows with which the menu begins.
 const MAX_LEADING_ROWS: usize = 5;
@@ -38,7 +38,7 @@ pub struct MenuRow {
     /// True if other values can be typed.
     pub takes_text: bool,
     /// The things that it can change, at least one.
-    pub targets: Vec<MenuTarget>,
+    pub targets: Vec<ChangeableThing>,
     /// True if the run has too many such things to list them all.
     pub has_unlisted: bool,
 }
@@ -59,7 +59,7 @@ impl MenuRow {
 
 /// A thing that can be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MenuTarget {
+pub struct ChangeableThing {
     /// The id by which a change refers to the target.
     pub id: String,
     /// The target's label, with its current value: "ORDERS (R3)".
@@ -78,7 +78,7 @@ pub struct MenuChoice {
 }
 
 /// Returns the menu for a run. `world` is the one at its end.
-pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
+pub(super) fn build(source: &RunSource, world: &World) -> WhatIfMenu {
     let mut survey = Survey::new(&source.run, world);
     let leads = Leads::new(world);
     let by_programs = source.with_replies.configured_by_programs();
@@ -116,7 +116,7 @@ pub(super) fn build(source: &Source, world: &World) -> WhatIfMenu {
     WhatIfMenu { rows: ordered, leading, ..WhatIfMenu::default() }
 }
 
-fn target(kind: &ChangeKind, survey: &Survey<'_>, offer: Offer) -> MenuTarget {
+fn target(kind: &ChangeKind, survey: &Survey<'_>, offer: ChangeOffer) -> ChangeableThing {
     let mut values: Vec<String> = offer.values.iter().map(|value| kind.format(value)).collect();
     values.retain(|value| !value.is_empty());
     let subject = short(&survey.subject(kind, &offer.target), MAX_LABEL_CHARS);
@@ -128,5 +128,5 @@ fn target(kind: &ChangeKind, survey: &Survey<'_>, offer: Offer) -> MenuTarget {
         label: kind.format(value),
         change: kind.change(&offer.target, value.clone()),
     };
-    MenuTarget { choices: offer.ready.iter().map(choice).collect(), id: offer.target, label }
+    ChangeableThing { choices: offer.ready.iter().map(choice).collect(), id: offer.target, label }
 }

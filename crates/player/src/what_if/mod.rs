@@ -29,10 +29,10 @@ use super::player::command::PlayerCommand;
 use pair::{Pair, Session};
 use preparation::{Comparison, Preparation};
 use prepared::{Asked, Phase};
-use source::Source;
+use source::RunSource;
 
-pub use menu::{MenuChoice, MenuRow, MenuTarget, WhatIfMenu};
-pub use model::{AnswerModel, PairModel, PreparedSlide, Progress, WhatIfModel};
+pub use menu::{ChangeableThing, MenuChoice, MenuRow, WhatIfMenu};
+pub use model::{AnswerModel, PairModel, PreparedSlide, WhatIfModel, WorkProgress};
 pub use pair::OnStage;
 pub use scoreboard::{ScoreCell, ScoreRow, Scoreboard};
 pub use side_by_side::Still;
@@ -95,7 +95,7 @@ impl WhatIf {
     /// Begins to rebuild the pair of a link, if it has one.
     pub fn open_link(&mut self, stage: &mut OnStage<'_>, link: &SavedRun) {
         if let Some(wanted) = link.what_if.clone() {
-            self.start(stage, Source::from_link(link), wanted);
+            self.start(stage, RunSource::from_link(link), wanted);
         }
     }
 
@@ -289,10 +289,10 @@ impl WhatIf {
     }
 
     /// Returns the run that the next change applies to.
-    fn original(&self, on_stage: &Player) -> Result<Source, String> {
+    fn original(&self, on_stage: &Player) -> Result<RunSource, String> {
         match self.basis(on_stage) {
             (Some(pair), _) => Ok(pair.original.clone()),
-            (None, player) => Source::from_player(player),
+            (None, player) => RunSource::from_player(player),
         }
     }
 
@@ -310,7 +310,7 @@ impl WhatIf {
     fn start_change(
         &mut self,
         stage: &mut OnStage<'_>,
-        source: Result<Source, String>,
+        source: Result<RunSource, String>,
         change: Change,
     ) {
         stage.player.dispatch(PlayerCommand::DismissNotice);
@@ -320,7 +320,7 @@ impl WhatIf {
     fn start(
         &mut self,
         stage: &mut OnStage<'_>,
-        source: Result<Source, String>,
+        source: Result<RunSource, String>,
         wanted: LinkedWhatIf,
     ) {
         self.preparation = None;
@@ -347,7 +347,7 @@ impl WhatIf {
 
     /// Returns the run that is on the stage, or will be when the comparison ends; none if its session
     /// cannot stand for the original.
-    fn own_run(&self, stage: &OnStage<'_>) -> Option<Source> {
+    fn own_run(&self, stage: &OnStage<'_>) -> Option<RunSource> {
         let player = match self.pair.as_ref().filter(|pair| pair.model.shows_changed) {
             Some(pair) => &pair.hidden.player,
             None => &*stage.player,
@@ -356,7 +356,7 @@ impl WhatIf {
         if player.playback().playthrough().is_some() || player.runner().is_working() {
             return None;
         }
-        Source::from_player(player).ok()
+        RunSource::from_player(player).ok()
     }
 
     fn show_pair(&mut self, stage: &mut OnStage<'_>, comparison: Comparison) {

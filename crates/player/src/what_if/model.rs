@@ -8,7 +8,7 @@ use super::Scoreboard;
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct WhatIfModel {
     /// The work under way.
-    pub progress: Option<Progress>,
+    pub progress: Option<WorkProgress>,
     /// The two runs that are compared.
     pub pair: Option<PairModel>,
     /// The slide of a prepared what-if, which covers the page.
@@ -50,7 +50,7 @@ pub struct AnswerModel {
 
 /// The progress of work that can be stopped.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Progress {
+pub struct WorkProgress {
     /// The work, in words.
     pub what: String,
     /// The part that is done, 0 to 100.

@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_text::short;
-use windtunnel_what_if::{Change, Repeated, Run, Script};
+use windtunnel_what_if::{Change, RecordedRun, Repeated, Script};
 
 use super::menu::MAX_LABEL_CHARS;
 use super::model::PairModel;
@@ -14,9 +14,9 @@ use super::prepared::Moment;
 use super::remarks;
 use super::scoreboard::Scoreboard;
 use super::settled::SettledRun;
-use super::source::Source;
+use super::source::RunSource;
 use crate::player::command::PlayerCommand;
-use crate::player::{self, Player, Status};
+use crate::player::{self, Player, ReplayStatus};
 
 /// The session on the stage.
 #[derive(Debug)]
@@ -35,10 +35,15 @@ pub(super) struct Session {
 
 impl Session {
     /// Replays a run, and goes to a position of it.
-    pub(super) async fn open(source: &Source, shown: u64, meter: &Meter) -> Result<Self, String> {
+    pub(super) async fn open(
+        source: &RunSource,
+        shown: u64,
+        meter: &Meter,
+    ) -> Result<Self, String> {
         let mut run = source.link();
         run.shown = Some(shown.min(run.position));
-        let opened = player::open(player::Source::Saved(run), meter, &Status::default()).await;
+        let opened =
+            player::open(player::SessionSource::Saved(run), meter, &ReplayStatus::default()).await;
         Ok(Self { player: opened.map_err(|why| why.to_string())?.player })
     }
 
@@ -57,7 +62,7 @@ impl Session {
 #[derive(Debug)]
 pub(super) struct Pair {
     /// The original run, which other changes are applied to.
-    pub(super) original: Source,
+    pub(super) original: RunSource,
     change: Change,
     /// The original and the changed run, as the stage plays them.
     pub(super) runs: [SettledRun; 2],
@@ -71,13 +76,13 @@ pub(super) struct Pair {
 impl Pair {
     /// Settles both runs. The original counts as shown, and the changed run waits at the wanted position.
     pub(super) async fn new(
-        original: Source,
+        original: RunSource,
         wanted: &LinkedWhatIf,
         script: &Script,
         repeated: &Repeated,
         meter: &Meter,
     ) -> Result<Self, String> {
-        let changed = Source::new(repeated.run.clone());
+        let changed = RunSource::new(repeated.run.clone());
         let runs = [
             SettledRun::new(&original, &script.world, &script.lost_majorities, meter).await,
             SettledRun::new(&changed, &repeated.world, &repeated.lost_majorities, meter).await,
@@ -105,7 +110,7 @@ impl Pair {
     }
 
     /// Returns the run on the stage.
-    pub(super) fn shown(&self) -> &Source {
+    pub(super) fn shown(&self) -> &RunSource {
         &self.runs[usize::from(self.model.shows_changed)].source
     }
 
@@ -144,7 +149,7 @@ impl Pair {
 }
 
 /// Returns the thing that is changed, with its value in the original and in the changed run.
-fn settings(change: &Change, run: &Run) -> [String; 2] {
+fn settings(change: &Change, run: &RecordedRun) -> [String; 2] {
     let Some(kind) = change.row() else { return Default::default() };
     let subject = change.subject(run);
     let after = kind.format(&change.value);

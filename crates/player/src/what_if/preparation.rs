@@ -10,12 +10,12 @@ use std::task::Poll;
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::Workers;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
-use windtunnel_what_if::{Repeat, Repeated, Run, Script};
+use windtunnel_what_if::{RecordedRun, Repeat, Repeated, Script};
 
-use super::model::Progress;
+use super::model::WorkProgress;
 use super::pair::{Pair, Session};
 use super::prepared::{Moment, Question};
-use super::source::Source;
+use super::source::RunSource;
 
 /// Two runs that are ready to be shown.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub(super) struct Comparison {
 /// A comparison that is being prepared.
 #[derive(Debug)]
 pub(super) struct Preparation {
-    pub(super) source: Source,
+    pub(super) source: RunSource,
     /// The change, and what to show of the result.
     wanted: LinkedWhatIf,
     shared: Rc<Shared>,
@@ -49,9 +49,9 @@ struct Shared {
 impl Preparation {
     /// Begins to repeat a run with a change. `own` is the run for which the user has a session.
     pub(super) fn new(
-        source: Source,
+        source: RunSource,
         wanted: LinkedWhatIf,
-        own: Option<Source>,
+        own: Option<RunSource>,
         prepared: Option<Question>,
         meter: Meter,
     ) -> Self {
@@ -62,7 +62,8 @@ impl Preparation {
             shared: Rc::clone(&shared),
             job: Job::new(meter, async move |meter| {
                 let report = |percent| shared.percent.set(percent / 3);
-                let script = Script::analyse(Run::clone(&source.with_replies), meter, report).await;
+                let script =
+                    Script::analyse(RecordedRun::clone(&source.with_replies), meter, report).await;
                 let mut script = script.map_err(|why| why.to_string())?;
                 if let Some(question) = &prepared {
                     script.idle_until(question.end);
@@ -105,9 +106,9 @@ impl Preparation {
         self.shared.waits_for_worker.get()
     }
 
-    pub(super) fn progress(&self) -> Progress {
+    pub(super) fn progress(&self) -> WorkProgress {
         let what = format!("Repeating the run {}", self.wanted.change.label());
-        Progress { what, percent: self.shared.percent.get() }
+        WorkProgress { what, percent: self.shared.percent.get() }
     }
 
     /// Returns a link to the comparison.

@@ -12,7 +12,7 @@ use super::model::{AnswerModel, PreparedSlide};
 use super::pair::{OnStage, Pair};
 use super::preparation::Comparison;
 use super::side_by_side::{self, Still};
-use super::source::Source;
+use super::source::RunSource;
 use super::{WhatIf, show_cannot_repeat};
 use crate::player::Player;
 use crate::player::command::{Direction, PlayerCommand};
@@ -77,7 +77,7 @@ impl WhatIf {
                 let question = Question { what_if, end: original.end };
                 self.asked = Some(Asked { question, phase: Phase::Question, waiting: None });
                 stage.player.dispatch(PlayerCommand::Pause);
-                self.start_change(stage, Ok(Source::new(original.run)), original.change);
+                self.start_change(stage, Ok(RunSource::new(original.run)), original.change);
             }
             Err(why) => show_cannot_repeat(stage, &format!("Line {}: {}", why.line, why.what)),
         }

@@ -5,7 +5,7 @@ use windtunnel_captions::describe_input;
 use windtunnel_engine::world::Input;
 use windtunnel_text::list;
 use windtunnel_what_if::{
-    CHANGES, Change, Configured, OtherLeader, Remark, RemarkKind, Repeated, Run,
+    CHANGES, Change, Configured, OtherLeader, RecordedRun, Remark, RemarkKind, Repeated,
 };
 
 use super::settled::SettledRun;
@@ -16,7 +16,11 @@ const MOVED: &str =
     "Some actions target different servers or apps because their roles differ in this run.";
 
 /// Returns the sentences that stand above the numbers. `changed` is the player of the changed run.
-pub(super) fn warnings(original: &Run, repeated: &Repeated, changed: &Player) -> Vec<String> {
+pub(super) fn warnings(
+    original: &RecordedRun,
+    repeated: &Repeated,
+    changed: &Player,
+) -> Vec<String> {
     let mut sentences = Vec::new();
     match first_failure(&repeated.remarks) {
         Some(Remark { kind: RemarkKind::Refused { configured, why }, .. }) => {
@@ -56,7 +60,7 @@ fn first_failure(remarks: &[Remark]) -> Option<&Remark> {
 }
 
 fn failure_reason(
-    original: &Run,
+    original: &RecordedRun,
     repeated: &Repeated,
     remark: &Remark,
     changed: &Player,
@@ -68,7 +72,7 @@ fn failure_reason(
 }
 
 /// Returns the action of a remark in quotes; none if the remark is about the setup.
-fn action_words(original: &Run, remark: &Remark) -> Option<String> {
+fn action_words(original: &RecordedRun, remark: &Remark) -> Option<String> {
     let logged = original.inputs.get(remark.action?)?;
     Some(format!("“{}”", describe_input(&logged.input)))
 }
@@ -81,7 +85,7 @@ pub(super) fn has_failure(remarks: &[Remark]) -> bool {
 /// Returns all other sentences. `runs` are the original and the changed run, settled.
 pub(super) fn all(
     change: &Change,
-    original: &Run,
+    original: &RecordedRun,
     repeated: &Repeated,
     runs: [&SettledRun; 2],
 ) -> Vec<String> {
@@ -141,7 +145,7 @@ fn hit_servers(remarks: &[Remark]) -> Option<String> {
 }
 
 /// Returns a sentence for each action that went another way, each once. Those that did not happen come first.
-fn for_actions(original: &Run, remarks: &[Remark]) -> Vec<String> {
+fn for_actions(original: &RecordedRun, remarks: &[Remark]) -> Vec<String> {
     let warned = first_failure(remarks);
     let mut remarks: Vec<&Remark> = remarks.iter().filter(|it| Some(*it) != warned).collect();
     remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));

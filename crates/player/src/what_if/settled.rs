@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 use windtunnel_engine::kernel::{LoggedInput, Meter, ProcId};
 use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{Input, World};
-use windtunnel_what_if::Run;
+use windtunnel_what_if::RecordedRun;
 
-use super::source::Source;
+use super::source::RunSource;
 
 /// A run that has settled.
 #[derive(Debug)]
 pub(super) struct SettledRun {
     /// The run up to that moment.
-    pub(super) source: Source,
+    pub(super) source: RunSource,
     /// Its last inputs, which have stopped its publishers.
     pub(super) stops: Vec<LoggedInput<Input>>,
     /// The world at that moment.
@@ -31,14 +31,14 @@ pub(super) struct SettledRun {
 impl SettledRun {
     /// Settles the world at the end of a run.
     pub(super) async fn new(
-        source: &Source,
+        source: &RunSource,
         world: &World,
         lost_majorities: &BTreeSet<StreamKey>,
         meter: &Meter,
     ) -> Self {
         let settled = world.settled(meter).await;
         Self {
-            source: Source::new(Run {
+            source: RunSource::new(RecordedRun {
                 topology: source.run.topology.clone(),
                 inputs: [source.with_replies.inputs.as_slice(), &settled.inputs].concat(),
                 end: settled.world.position(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::{Input, Workers};
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_what_if::Run;
+use windtunnel_what_if::RecordedRun;
 
 use crate::player::Player;
 
@@ -15,16 +15,16 @@ const NOTHING_YET: &str =
 
 /// A run, with and without the replies of its programs.
 #[derive(Debug, Clone)]
-pub(super) struct Source {
+pub(super) struct RunSource {
     /// The run without the replies of programs. A change refers to this one.
-    pub(super) run: Arc<Run>,
+    pub(super) run: Arc<RecordedRun>,
     /// The run including the replies of programs.
-    pub(super) with_replies: Arc<Run>,
+    pub(super) with_replies: Arc<RecordedRun>,
 }
 
-impl Source {
+impl RunSource {
     /// Creates the source of a run, whatever its size.
-    pub(super) fn new(run: Run) -> Self {
+    pub(super) fn new(run: RecordedRun) -> Self {
         Self { run: Arc::new(run.without_replies()), with_replies: Arc::new(run) }
     }
 
@@ -40,14 +40,14 @@ impl Source {
         }
         let topology = player.playback().start_topology().clone();
         let inputs = player.playback().inputs().iter().take_while(|logged| logged.position < end);
-        Self::original(Run { topology, inputs: inputs.cloned().collect(), end })
+        Self::original(RecordedRun { topology, inputs: inputs.cloned().collect(), end })
     }
 
     pub(super) fn from_link(link: &SavedRun) -> Result<Self, String> {
         Self::original(link.run().map_err(|why| why.to_string())?)
     }
 
-    fn original(run: Run) -> Result<Self, String> {
+    fn original(run: RecordedRun) -> Result<Self, String> {
         run.check_size().map_err(|why| why.to_string())?;
         Ok(Self::new(run))
     }

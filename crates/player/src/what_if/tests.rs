@@ -11,7 +11,7 @@ use crate::player::tests::support::*;
 
 impl Page {
     fn for_lesson(file: &str) -> Self {
-        Self::open(Source::Lesson(read_lesson(file), LessonStart::Step(0)))
+        Self::open(SessionSource::Lesson(read_lesson(file), LessonStart::Step(0)))
     }
 
     fn play(&mut self, command: PlayerCommand) {
@@ -90,7 +90,7 @@ fn a_share_link_restores_both_compared_runs() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
     let link = SavedRun::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
-    let mut other = Page::open(Source::Link(link.clone()));
+    let mut other = Page::open(SessionSource::Link(link.clone()));
     other.command(|what_if, stage| what_if.open_link(stage, &link));
     assert_eq!(other.what_if.model(), page.what_if.model());
     assert_eq!(other.player.world().digest(), page.player.world().digest());
@@ -111,7 +111,7 @@ fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
     // Outside the folder of talks and without its what-ifs, this text is a lesson.
     let text = windtunnel_testing::read_content("talks/a-rolling-upgrade.md");
     let lesson = parse_lesson(text.split("```what-if").next().unwrap());
-    let mut page = Page::open(Source::Lesson(lesson, LessonStart::Step(0)));
+    let mut page = Page::open(SessionSource::Lesson(lesson, LessonStart::Step(0)));
     assert!(page.player.complete_story().is_none(), "a learner compares the steps so far");
     page.play(PlayerCommand::SetHints(LayoutHints {
         is_presented: true,
@@ -196,7 +196,7 @@ fn something_else_after_a_prepared_what_if_changes_the_whole_talk() {
 fn a_false_answer_is_not_shown() {
     let text = windtunnel_testing::read_content("talks/quorum-lost.md");
     let lesson = parse_lesson(&text.replace("ORDERS replicas 5", "ORDERS replicas 2"));
-    let mut page = Page::open(Source::Lesson(lesson, LessonStart::Step(0)));
+    let mut page = Page::open(SessionSource::Lesson(lesson, LessonStart::Step(0)));
     page.command(|what_if, stage| what_if.ask(stage, 0));
     page.command(WhatIf::show_answer);
     assert!(page.what_if.model().slide.unwrap().answer.unwrap().text.is_err());

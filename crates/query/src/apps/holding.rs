@@ -40,11 +40,11 @@ pub enum Holding {
         values: BTreeMap<String, String>,
     },
     /// The object that its latest call puts or gets.
-    Object(Transfer),
+    Object(ObjectTransfer),
 }
 
 /// The put or get of an object.
-pub struct Transfer {
+pub struct ObjectTransfer {
     /// The object's name in its store.
     pub name: String,
     /// The id of the upload; empty while it is not known.
@@ -54,12 +54,12 @@ pub struct Transfer {
     /// For each chunk, whether the application has it, or the ack for it.
     pub chunks: Vec<bool>,
     /// The call's progress, or its outcome.
-    pub progress: Progress,
+    pub progress: TransferProgress,
 }
 
 /// The progress of a transfer.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Progress {
+pub enum TransferProgress {
     /// A put has no outcome yet.
     Sending,
     /// A put has stored the object.
@@ -155,7 +155,7 @@ fn watched_values(watch: &OpRecord) -> BTreeMap<String, String> {
     values
 }
 
-fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> Transfer {
+fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> ObjectTransfer {
     let size = put.content.as_ref().map_or(0, object::Content::size);
     let chunks = size.div_ceil(u64::from(put.chunk_size().max(1)));
     let upload_id = |step: &OpRecord| match &*step.call {
@@ -164,19 +164,25 @@ fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> Transfe
     };
     let (nuid, progress) = match op.outcome.as_deref() {
         Some(CallOutcome::Object(Ok(ObjectResult::Stored(info)))) => {
-            (Some(info.nuid.clone()), Progress::Sent)
+            (Some(info.nuid.clone()), TransferProgress::Sent)
         }
-        Some(_) => (steps(client, id).find_map(upload_id), Progress::NotSent),
-        None => (steps(client, id).find_map(upload_id), Progress::Sending),
+        Some(_) => (steps(client, id).find_map(upload_id), TransferProgress::NotSent),
+        None => (steps(client, id).find_map(upload_id), TransferProgress::Sending),
     };
     let mut chunks = all_chunks(chunks);
-    if progress != Progress::Sent {
+    if progress != TransferProgress::Sent {
         let (stored, _) = steps(client, id).find_map(OpRecord::upload_progress).unwrap_or_default();
         for is_there in chunks.iter_mut().skip(stored as usize) {
             *is_there = false;
         }
     }
-    Transfer { name: put.name.clone(), nuid: nuid.unwrap_or_default(), size, chunks, progress }
+    ObjectTransfer {
+        name: put.name.clone(),
+        nuid: nuid.unwrap_or_default(),
+        size,
+        chunks,
+        progress,
+    }
 }
 
 fn download(
@@ -185,23 +191,23 @@ fn download(
     reader: Option<&OpRecord>,
     op: &OpRecord,
     get: &object::Op,
-) -> Transfer {
+) -> ObjectTransfer {
     let name = get.name.clone();
     let progress = match op.outcome.as_deref() {
         Some(CallOutcome::Object(Ok(ObjectResult::Downloaded(got)))) => {
             let object::ObjectInfo { nuid, size, chunks, .. } = &got.info;
-            let progress = Progress::DigestMatches;
+            let progress = TransferProgress::DigestMatches;
             let chunks = all_chunks(*chunks);
-            return Transfer { name, nuid: nuid.clone(), size: *size, chunks, progress };
+            return ObjectTransfer { name, nuid: nuid.clone(), size: *size, chunks, progress };
         }
         Some(CallOutcome::Object(Err(ObjectError::DigestMismatch { .. }))) => {
-            Progress::DigestDiffers
+            TransferProgress::DigestDiffers
         }
-        Some(_) => Progress::NotReceived,
-        None => Progress::Receiving(reader.map_or(0, |reader| reader.received_bytes)),
+        Some(_) => TransferProgress::NotReceived,
+        None => TransferProgress::Receiving(reader.map_or(0, |reader| reader.received_bytes)),
     };
     let mut transfer =
-        Transfer { name, nuid: String::new(), size: 0, chunks: Vec::new(), progress };
+        ObjectTransfer { name, nuid: String::new(), size: 0, chunks: Vec::new(), progress };
     let stream =
         world.cluster_of(app).and_then(|at| world.stream(at, &format!("OBJ_{}", get.bucket)));
     let Some((view, best)) = stream.as_ref().and_then(|view| Some((view, view.best()?))) else {

@@ -21,12 +21,12 @@ pub struct LastCall {
     /// The call.
     pub code: Code,
     /// The answer so far.
-    pub answer: Answer,
+    pub answer: CallAnswer,
 }
 
 /// The answer to a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answer {
+pub enum CallAnswer {
     /// None has come yet.
     Waiting,
     /// The call has succeeded, with this result.
@@ -40,22 +40,22 @@ pub fn last_call(world: &World, since: Time) -> Option<LastCall> {
     let call = samples::latest_call(world).filter(|call| call.record.started >= since)?;
     let answer = match call.record.outcome.as_deref() {
         Some(CallOutcome::Sent { .. }) if matches!(*call.record.call, Call::Answer { .. }) => {
-            Answer::Value("sent".to_owned())
+            CallAnswer::Value("sent".to_owned())
         }
         Some(outcome) => answer(&call.record.call, outcome),
         None if world.is_down(call.client) => {
-            Answer::Error(format!("{} has crashed", world.name(call.client)))
+            CallAnswer::Error(format!("{} has crashed", world.name(call.client)))
         }
-        None => Answer::Waiting,
+        None => CallAnswer::Waiting,
     };
     Some(LastCall { code: call.code, answer })
 }
 
-fn answer(call: &Call, outcome: &CallOutcome) -> Answer {
+fn answer(call: &Call, outcome: &CallOutcome) -> CallAnswer {
     if let Some(error) = outcome.error() {
-        return Answer::Error(format!("nats: {} ({})", error.description, error.err_code));
+        return CallAnswer::Error(format!("nats: {} ({})", error.description, error.err_code));
     }
-    Answer::Value(match outcome {
+    CallAnswer::Value(match outcome {
         CallOutcome::Sent { .. } => "sent without an ack".to_owned(),
         // The code beside it shows the first of several messages.
         CallOutcome::Acked { acks, .. } => acks.first().and_then(ack).unwrap_or_else(done),
@@ -65,7 +65,7 @@ fn answer(call: &Call, outcome: &CallOutcome) -> Answer {
         CallOutcome::Replies(replies) => {
             replies.last().and_then(stored_message).unwrap_or_else(done)
         }
-        _ => return Answer::Error(describe_failed_call(call, outcome)),
+        _ => return CallAnswer::Error(describe_failed_call(call, outcome)),
     })
 }
 

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::jetstream::sourcing::{Kind, Phase, origin, parse_source_header, source_id};
+use windtunnel_engine::jetstream::sourcing::{
+    Phase, SourcingKind, origin, parse_source_header, source_id,
+};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
@@ -119,7 +121,7 @@ pub struct Flow<'a> {
     /// The index of the source; 0 for a mirror.
     pub(crate) number: usize,
     /// The kind: mirror or source.
-    pub kind: Kind,
+    pub kind: SourcingKind,
     /// The origin in the configuration.
     pub source: &'a StreamSource,
     /// The origin's cluster; none if no cluster has the domain.
@@ -153,8 +155,8 @@ impl<'a> Flow<'a> {
         promoted.retain(|pair| pair.supersedes(world));
         for stream in streams {
             let Some(config) = stream.config() else { continue };
-            let mirror = config.mirror.iter().map(|source| (Kind::Mirror, source));
-            let sources = config.sources.iter().map(|source| (Kind::Source, source));
+            let mirror = config.mirror.iter().map(|source| (SourcingKind::Mirror, source));
+            let sources = config.sources.iter().map(|source| (SourcingKind::Source, source));
             let leader = stream.leader();
             for (number, (kind, source)) in mirror.chain(sources).enumerate() {
                 let id = source_id(source);
@@ -237,7 +239,7 @@ impl<'a> Flow<'a> {
 
     /// Returns whether the copy is a mirror, which keeps the origin's sequences, rather than a source.
     pub const fn is_mirror(&self) -> bool {
-        matches!(self.kind, Kind::Mirror)
+        matches!(self.kind, SourcingKind::Mirror)
     }
 
     /// Returns "mirror" or "source".
@@ -337,8 +339,10 @@ impl<'a> Flow<'a> {
         let origin_place = self.origin_place(world).and_then(place).unwrap_or_default();
         let (stream, origin) = (self.stream, &self.source.name);
         let mut text = match self.kind {
-            Kind::Mirror => format!("mirror {stream}{own_place} of {origin}{origin_place}"),
-            Kind::Source => format!("{stream}{own_place} copies from {origin}{origin_place}"),
+            SourcingKind::Mirror => format!("mirror {stream}{own_place} of {origin}{origin_place}"),
+            SourcingKind::Source => {
+                format!("{stream}{own_place} copies from {origin}{origin_place}")
+            }
         };
         if let Some(takes) = self.describe_filter() {
             text.push_str(&format!(", {takes}"));
@@ -348,7 +352,7 @@ impl<'a> Flow<'a> {
 
     /// Returns a message's sequence in the origin; none if it is not from there.
     pub fn origin_seq(&self, message: &StoredMessage) -> Option<u64> {
-        if self.kind == Kind::Mirror {
+        if self.kind == SourcingKind::Mirror {
             return Some(message.seq);
         }
         let header = message.headers.as_ref()?.get("Nats-Stream-Source")?;

@@ -29,7 +29,7 @@ pub struct Promoted<'a> {
     /// The cluster in which `source` looks for the origin.
     pub origin_cluster: ClusterId,
     /// The stream that has the origin's name now.
-    pub origin: Origin<'a>,
+    pub origin: FormerOrigin<'a>,
 }
 
 /// The messages of an old origin that its promoted mirror lacks.
@@ -47,7 +47,7 @@ pub struct Missing {
 
 /// The stream that has the name of a former origin.
 #[derive(Debug, Clone)]
-pub enum Origin<'a> {
+pub enum FormerOrigin<'a> {
     /// The origin itself.
     Old(StreamView<'a>),
     /// None: it was deleted.
@@ -76,9 +76,9 @@ impl<'a> Promoted<'a> {
         let source = &promotion.origin;
         let origin_cluster = world.origin_cluster(stream.cluster, source)?;
         let origin = match origin_of(world, streams, stream.cluster, source) {
-            None => Origin::Gone,
+            None => FormerOrigin::Gone,
             Some(view) if view.best()?.stream.created() <= promotion.as_of => {
-                Origin::Old(view.clone())
+                FormerOrigin::Old(view.clone())
             }
             Some(view) => {
                 let mirror = view.mirror()?;
@@ -86,7 +86,7 @@ impl<'a> Promoted<'a> {
                 if !is_same(mirrored, stream) {
                     return None;
                 }
-                Origin::Mirror(view.clone())
+                FormerOrigin::Mirror(view.clone())
             }
         };
         Some(Self { stream: stream.clone(), source, seq: promotion.seq, origin_cluster, origin })
@@ -104,7 +104,7 @@ impl<'a> Promoted<'a> {
 
     /// Returns the old origin, if it is not fenced and still accepts the same writes as the promoted stream.
     pub fn competing_origin(&self, world: &World) -> Option<&StreamView<'a>> {
-        let Origin::Old(origin) = &self.origin else { return None };
+        let FormerOrigin::Old(origin) = &self.origin else { return None };
         let is_shared = |old: &String| self.stream.subjects().iter().any(|own| overlaps(old, own));
         // Buckets with different names have different subjects.
         let competes = BucketKind::from_stream_name(origin.name).is_some()
@@ -116,7 +116,7 @@ impl<'a> Promoted<'a> {
     /// another purpose.
     pub(crate) fn supersedes(&self, world: &World) -> bool {
         self.competing_origin(world).is_some()
-            || matches!(&self.origin, Origin::Old(origin) if is_fenced(world, origin))
+            || matches!(&self.origin, FormerOrigin::Old(origin) if is_fenced(world, origin))
     }
 
     /// Returns whether a stream is the promoted one, or has it as a source.
@@ -144,7 +144,7 @@ impl<'a> Promoted<'a> {
     /// Returns the old origin's messages that the promoted stream has never stored, in whatever way.
     pub fn missing(&self, world: &World) -> Missing {
         let mut missing = Missing::default();
-        let Origin::Old(view) = &self.origin else { return missing };
+        let FormerOrigin::Old(view) = &self.origin else { return missing };
         let (Some(promoted), Some(origin)) = (self.stream.best(), view.best()) else {
             return missing;
         };
@@ -178,8 +178,9 @@ impl<'a> Promoted<'a> {
 /// Returns the promoted mirror of a stream that was deleted.
 pub fn successor<'a>(world: &'a World, cluster: ClusterId, name: &str) -> Option<StreamView<'a>> {
     let mut pairs = Promoted::all(world, &world.streams()).into_iter();
-    let pair =
-        pairs.find(|pair| matches!(pair.origin, Origin::Gone) && pair.was_mirror_of(cluster, name));
+    let pair = pairs.find(|pair| {
+        matches!(pair.origin, FormerOrigin::Gone) && pair.was_mirror_of(cluster, name)
+    });
     pair.map(|pair| pair.stream)
 }
 

@@ -23,7 +23,7 @@ pub struct FilePanel {
     /// The application that uploads and downloads here; none if there is none.
     pub client: Option<FileClient>,
     /// The uploads and downloads under way.
-    pub transfers: Vec<Transfer>,
+    pub transfers: Vec<FileTransfer>,
     /// The objects that can be downloaded.
     pub objects: Vec<ListedObject>,
 }
@@ -50,7 +50,7 @@ pub struct ListedObject {
 
 /// An upload to an object store, or a download.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Transfer {
+pub struct FileTransfer {
     /// The client's operation that does the transfer.
     pub op: OpId,
     /// A description: "Uploading photo.png".
@@ -113,7 +113,7 @@ pub fn client_of(world: &World, cluster: ClusterId) -> Option<FileClient> {
 }
 
 /// Returns the progress of an upload or a download; none for other operations.
-pub fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Transfer> {
+pub fn transfer(world: &World, process: ProcId, op: OpId) -> Option<FileTransfer> {
     let client = world.client(process)?;
     let Call::Object(call) = &*client.op(op)?.call else { return None };
     let mut parts = client.ops().filter(|(_, part)| part.part_of == Some(op));
@@ -123,7 +123,7 @@ pub fn transfer(world: &World, process: ProcId, op: OpId) -> Option<Transfer> {
         _ => return None,
     };
     let (done, all) = progress.unwrap_or((0, 1));
-    Some(Transfer { op, what: format!("{verb} {}", call.name), done, all })
+    Some(FileTransfer { op, what: format!("{verb} {}", call.name), done, all })
 }
 
 /// Returns whether a file can be dropped on a stream: it is an object store, it is not sealed, and there is a
@@ -145,10 +145,10 @@ pub fn get(client: &str, bucket: &str, object: &str) -> Input {
 }
 
 /// An object's name and its chunks, or the reason why there are none.
-pub type Download = Result<(String, Vec<Bytes>), String>;
+pub type DownloadChunks = Result<(String, Vec<Bytes>), String>;
 
 /// Returns the result of a download; none while it is under way.
-pub fn download(world: &World, process: ProcId, op: OpId) -> Option<Download> {
+pub fn download(world: &World, process: ProcId, op: OpId) -> Option<DownloadChunks> {
     let record = world.client(process)?.op(op)?;
     Some(match record.outcome.as_deref()? {
         CallOutcome::Object(Ok(ObjectResult::Downloaded(got))) => {

@@ -7,7 +7,7 @@ use std::ops::Range;
 use windtunnel_model::{Point, Rect, TextStyle};
 
 use super::form::{CardSize, Form};
-use super::slots::{AppSlot, CardBody, ClusterSlots, Framing, Side};
+use super::slots::{AppSide, AppSlot, CardBody, ClusterSlots, Framing};
 
 /// The height of a card with its name and one line of text.
 pub(crate) const TWO_LINE_CARD_HEIGHT: f64 = 44.0;
@@ -174,7 +174,7 @@ pub(super) fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
     let (w, h) = match app.body {
         CardBody::Tasks if app.has_tokens => (150.0, TWO_LINE_CARD_HEIGHT),
         // A console has only a short text.
-        CardBody::Text if app.side == Side::Any => (96.0, TWO_LINE_CARD_HEIGHT),
+        CardBody::Text if app.side == AppSide::Any => (96.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Text => (200.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Values(_) if cards != CardSize::Full => (260.0, TWO_LINE_CARD_HEIGHT),
         _ if cards != CardSize::Full => (230.0, TWO_LINE_CARD_HEIGHT),

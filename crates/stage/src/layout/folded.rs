@@ -9,13 +9,13 @@ use windtunnel_model::TextStyle;
 use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
 use super::form::{Form, Stretch};
-use super::slots::{AppSlot, ClusterSlots, Framing, Side, StreamSlot};
+use super::slots::{AppSide, AppSlot, ClusterSlots, Framing, StreamSlot};
 use super::streams::{
     LINE_GAP, MAX_TOKEN_PITCH, StreamRowPlace, USUAL_KEYS, key_rows, name_room, with_keys_alone,
 };
 use super::{
-    ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, TIGHT_PADDING, app_column,
-    readers,
+    ClusterLayout, FOOTER_HEIGHT, Point, REGION_PADDING, Rect, RegionRole, TIGHT_PADDING,
+    app_column, readers,
 };
 
 /// The height of the header with the name and the servers.
@@ -71,7 +71,7 @@ pub(super) struct Folded<'a> {
     form: &'a Form,
     /// The width of its panel.
     width: f64,
-    position: Position,
+    position: RegionRole,
     /// The space at the left and right of its contents.
     padding: f64,
     rows: Vec<ColumnRow>,
@@ -93,7 +93,7 @@ impl<'a> Folded<'a> {
         cluster: &'a ClusterSlots,
         width: f64,
         form: &'a Form,
-        position: Position,
+        position: RegionRole,
         regions_above: usize,
     ) -> Self {
         let is_wrapped =
@@ -160,7 +160,7 @@ impl<'a> Folded<'a> {
         match self.rows.first() {
             Some(_) if self.form.has_lines => above + 2.0 * LINE_GAP,
             // The count of hidden streams fits below the name, beside the servers.
-            None if self.position == Position::Hub
+            None if self.position == RegionRole::Hub
                 && self.cluster.has_streams()
                 && above == HEADER_HEIGHT =>
             {
@@ -219,7 +219,7 @@ impl<'a> Folded<'a> {
                     y = placed.groups.iter().map(CardGroup::bottom).fold(y, f64::max);
                     apps.extend(placed.groups);
                     let frame = placed.stream.rect;
-                    let has_state_line = self.position == Position::SlimSpoke
+                    let has_state_line = self.position == RegionRole::SlimSpoke
                         && stream.needs.is_copy
                         && y <= frame.bottom();
                     let state_line = has_state_line.then(|| Rect {
@@ -294,7 +294,7 @@ impl<'a> Folded<'a> {
         if width < NARROW_STREAM_WIDTH {
             form.cell_lines = form.cell_lines.max(form.narrow_cell_lines);
         }
-        if self.position == Position::SlimSpoke {
+        if self.position == RegionRole::SlimSpoke {
             form.key_row = SLIM_KEY_ROW;
         }
         form
@@ -330,7 +330,7 @@ impl<'a> Folded<'a> {
         let centre = |slot: &usize| self.wanted_centre(&cluster.apps[*slot], has_several);
         slots.sort_by_cached_key(|slot| {
             let app = &cluster.apps[*slot];
-            (centre(slot) as i64, app.side == Side::Any, name_order(&app.name))
+            (centre(slot) as i64, app.side == AppSide::Any, name_order(&app.name))
         });
         let mut centres: Vec<f64> = slots.iter().map(centre).collect();
         if cluster.framing == Framing::Frameless && cluster.streams.len() == 1 && has_several {
@@ -344,7 +344,7 @@ impl<'a> Folded<'a> {
         let servers = self.servers().next().unwrap_or(width) - SERVER_RADIUS - cards::CARD_GAP;
         let mut header_gap = name_end(cluster) + cards::CARD_GAP..servers;
         let mut full_width = padding..width - padding;
-        if self.position == Position::Hub {
+        if self.position == RegionRole::Hub {
             let names_end = name_end(cluster).max(padding + name_room(cluster));
             full_width.start = (names_end + DESCENT_WIDTH).min(width / 2.0);
             header_gap.start = header_gap.start.max(full_width.start);
@@ -363,8 +363,8 @@ impl<'a> Folded<'a> {
         // Writers go into the header only if their cards keep room for their text.
         let has_room_for_text = |(slot, card): (&usize, &Rect)| {
             let app = &cluster.apps[*slot];
-            let has_text = card.h > cards::LOW_CARD_HEIGHT && app.side != Side::Any;
-            let text_width = if has_text && self.position != Position::Hub { 60.0 } else { 0.0 };
+            let has_text = card.h > cards::LOW_CARD_HEIGHT && app.side != AppSide::Any;
+            let text_width = if has_text && self.position != RegionRole::Hub { 60.0 } else { 0.0 };
             card.w >= cards::min_card_width(app) + text_width
         };
         let fits_head = may_use_head
@@ -383,11 +383,11 @@ impl<'a> Folded<'a> {
         }
         match (self.position, &mut writers.cards[..]) {
             // Its arrow has to come down after the stream's name.
-            (Position::SlimSpoke, [only]) => {
+            (RegionRole::SlimSpoke, [only]) => {
                 *only = Rect { x: padding, w: width - 2.0 * padding, ..*only }
             }
             // The arrow of the upper card passes at the right of the lower one.
-            (Position::SlimSpoke, [upper, lower])
+            (RegionRole::SlimSpoke, [upper, lower])
                 if upper.y < lower.y && writers.count.is_none() =>
             {
                 upper.x = width - padding - upper.w;
@@ -409,12 +409,12 @@ impl<'a> Folded<'a> {
         let stream = app.writes.as_ref().and_then(|it| cluster.stream_named(it));
         let rows: &[ColumnRow] = if form.has_lines { &[] } else { &self.rows };
         match self.position {
-            Position::Free => {}
-            Position::Spoke | Position::SlimSpoke => return width / 2.0,
-            Position::Hub => return HUB_APPS_AT * width,
+            RegionRole::Free => {}
+            RegionRole::Spoke | RegionRole::SlimSpoke => return width / 2.0,
+            RegionRole::Hub => return HUB_APPS_AT * width,
         }
         // A console appears late, and should not push the other writers aside.
-        if has_several && app.side == Side::Any {
+        if has_several && app.side == AppSide::Any {
             return 0.0;
         }
         match rows.iter().flatten().find(|column| Some(column.slot) == stream) {
@@ -451,7 +451,7 @@ impl<'a> Folded<'a> {
     /// Returns the room that the labels of the arrows into a row's streams need above it.
     fn label_height(&self, row: &ColumnRow) -> f64 {
         let has_label = row.iter().any(|column| self.cluster.streams[column.slot].needs.labels > 0);
-        let fits_title_line = self.position == Position::Hub && self.width >= WIDE_HUB_WIDTH;
+        let fits_title_line = self.position == RegionRole::Hub && self.width >= WIDE_HUB_WIDTH;
         if has_label && !fits_title_line { LABEL_HEIGHT } else { 0.0 }
     }
 }

@@ -10,7 +10,7 @@ use super::folded::Folded;
 use super::form::{Form, Stretch};
 use super::regions::{MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
 use super::{
-    ClusterLayout, FIGURE_PAD, Layout, MAX_SCALE, PASSAGE_HEIGHT, Position, Rect, Slots,
+    ClusterLayout, FIGURE_PAD, Layout, MAX_SCALE, PASSAGE_HEIGHT, Rect, RegionRole, Slots,
     TIGHT_PADDING, VERTICAL_MARGIN,
 };
 
@@ -71,15 +71,15 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
     }
 
     let (position, min_link) = if is_slim {
-        (Position::SlimSpoke, MIN_SLIM_LINK_LENGTH)
+        (RegionRole::SlimSpoke, MIN_SLIM_LINK_LENGTH)
     } else {
-        (Position::Spoke, MIN_LINK_LENGTH)
+        (RegionRole::Spoke, MIN_LINK_LENGTH)
     };
     let link = ((window.h - HEIGHT_WITHOUT_LINKS) / 4.0).clamp(min_link, MAX_LINK_LENGTH);
     let room = window.h - 2.0 * VERTICAL_MARGIN - link - PASSAGE_HEIGHT;
     let rows = |form: &'static Form| {
         let spoke = |id: &ClusterId| Folded::new(&clusters[*id], spoke_width, form, position, 0);
-        let hub = Folded::new(&clusters[hub], hub_width, form, Position::Hub, 0);
+        let hub = Folded::new(&clusters[hub], hub_width, form, RegionRole::Hub, 0);
         [
             Row { regions: spokes.iter().map(spoke).collect(), width: spoke_width, gap },
             Row { regions: vec![hub], width: hub_width, gap },

@@ -42,8 +42,8 @@ pub(crate) use cards::{LOW_CARD_HEIGHT, TWO_LINE_CARD_HEIGHT, VALUE_LINE_HEIGHT}
 pub(crate) use lane_slots::{LaneSlot, Urgency};
 pub use lanes::{LanePlace, LanePlaces};
 pub(crate) use ranks::CopyEdge;
+pub use slots::{AppSide, Framing, Slots, Unfolding};
 pub(crate) use slots::{CardBody, Row, StreamNeeds};
-pub use slots::{Framing, Side, Slots, Unfolding};
 pub use streams::StreamRowPlace;
 pub(crate) use streams::{
     KEYS_HEADING_HEIGHT, KEYS_PAD, MAX_TOKEN_PITCH, STATUS_ROW_HEIGHT, cells_height,
@@ -96,7 +96,7 @@ pub struct Layout {
 
 /// The part that a region plays in the picture of a hub and its spokes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Position {
+pub enum RegionRole {
     /// The picture has no hub.
     #[default]
     Free,
@@ -108,7 +108,7 @@ pub enum Position {
     Hub,
 }
 
-impl Position {
+impl RegionRole {
     /// Returns whether it stands above a hub.
     pub(crate) const fn is_spoke(self) -> bool {
         matches!(self, Self::Spoke | Self::SlimSpoke)
@@ -123,7 +123,7 @@ pub struct ClusterLayout {
     /// The style of that frame.
     pub framing: Framing,
     /// Its place relative to a hub.
-    pub position: Position,
+    pub position: RegionRole,
     /// True if its servers are a compact row.
     pub folded: bool,
     /// The distance from a server's centre to its corners; 0 if it has no place for its servers.
@@ -144,11 +144,11 @@ impl ClusterLayout {
     /// Returns the box from whose upper corners its name and its button are measured.
     pub(crate) fn header(&self) -> Rect {
         match self.position {
-            Position::Free | Position::Spoke => self.panel,
-            Position::SlimSpoke => {
+            RegionRole::Free | RegionRole::Spoke => self.panel,
+            RegionRole::SlimSpoke => {
                 Rect { x: self.panel.x - 8.0, w: self.panel.w + 15.0, ..self.panel }
             }
-            Position::Hub => self.panel.moved(Point::new(0.0, PASSAGE_HEIGHT)),
+            RegionRole::Hub => self.panel.moved(Point::new(0.0, PASSAGE_HEIGHT)),
         }
     }
 
@@ -162,7 +162,7 @@ impl ClusterLayout {
     /// Returns the point at which the link of a spoke leaves it: at the right, clear of its last line.
     pub(crate) fn link_start(&self) -> Point {
         let from_right =
-            if self.position == Position::SlimSpoke { 18.0 } else { self.panel.w / 4.0 };
+            if self.position == RegionRole::SlimSpoke { 18.0 } else { self.panel.w / 4.0 };
         Point::new(self.panel.right() - from_right, self.panel.bottom())
     }
 
@@ -202,7 +202,7 @@ impl Layout {
 
     /// Returns the layout of the hub, if the regions are arranged around one.
     pub(crate) fn hub(&self) -> Option<&ClusterLayout> {
-        self.clusters.iter().find(|cluster| cluster.position == Position::Hub)
+        self.clusters.iter().find(|cluster| cluster.position == RegionRole::Hub)
     }
 
     /// Computes the layout.

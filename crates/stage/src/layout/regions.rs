@@ -9,7 +9,7 @@ use super::folded::Folded;
 use super::form::{Form, Stretch};
 use super::slots::ClusterSlots;
 use super::{
-    ClusterLayout, FIGURE_PAD, Framing, NARROW_PAD, Position, Rect, SMALL_STAGE_WIDTH,
+    ClusterLayout, FIGURE_PAD, Framing, NARROW_PAD, Rect, RegionRole, SMALL_STAGE_WIDTH,
     VERTICAL_MARGIN, unfolded,
 };
 
@@ -117,7 +117,7 @@ impl<'a> Regions<'a> {
                 let x = next_x;
                 next_x += w + gap;
                 let folded = is_folded[cluster].then(|| {
-                    Folded::new(&clusters[cluster], w, form, Position::Free, regions_above)
+                    Folded::new(&clusters[cluster], w, form, RegionRole::Free, regions_above)
                 });
                 Region { cluster, x, w, folded }
             };

@@ -19,7 +19,7 @@ use super::ranks::{CopyEdge, ranks};
 
 /// The role of an app in the layout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Side {
+pub enum AppSide {
     /// It writes, and perhaps reads too.
     #[default]
     Writer,
@@ -81,7 +81,7 @@ pub(crate) enum CardBody {
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct AppSlot {
     pub(super) name: Arc<str>,
-    pub(super) side: Side,
+    pub(super) side: AppSide,
     /// True if it stands below the streams of a folded region.
     pub(crate) is_below: bool,
     pub(crate) has_button: bool,
@@ -419,15 +419,15 @@ impl Slots {
         &mut self,
         cluster: ClusterId,
         name: &str,
-        side: Side,
+        side: AppSide,
     ) -> Option<(usize, &mut AppSlot)> {
         let apps = &mut self.clusters.get_mut(cluster.0)?.apps;
         let index = apps.iter().position(|known| *known.name == *name).unwrap_or_else(|| {
             apps.push(AppSlot {
                 name: name.into(),
                 side,
-                is_below: side == Side::Reader,
-                is_unused: side == Side::Any,
+                is_below: side == AppSide::Reader,
+                is_unused: side == AppSide::Any,
                 ..AppSlot::default()
             });
             apps.len() - 1

@@ -28,9 +28,9 @@ fn set_streams(slots: &mut Slots, cluster: ClusterId, names: &[&str]) {
 }
 
 /// Adds an app that writes or reads a stream.
-fn add_app(slots: &mut Slots, cluster: ClusterId, name: &str, side: Side, stream: &str) {
+fn add_app(slots: &mut Slots, cluster: ClusterId, name: &str, side: AppSide, stream: &str) {
     let (_, app) = slots.app(cluster, name, side).unwrap();
-    if side == Side::Reader {
+    if side == AppSide::Reader {
         app.reads = Some(Reading { stream: stream.into(), consumer: None });
     } else {
         app.writes = Some(stream.into());
@@ -43,7 +43,7 @@ fn slots_for_regions(servers: &[usize], streams: &[&str], apps: usize) -> Slots 
     for cluster in (0..servers.len()).map(ClusterId) {
         set_streams(&mut slots, cluster, streams);
         for n in 0..apps {
-            let side = [Side::Writer, Side::Reader][n % 2];
+            let side = [AppSide::Writer, AppSide::Reader][n % 2];
             add_app(&mut slots, cluster, &format!("app{n}"), side, streams[n / 2 % streams.len()]);
         }
     }
@@ -137,12 +137,12 @@ fn data_flows_down_from_the_writer_to_the_reader_of_a_copy() {
     for size in SIZES {
         let mut slots = Slots::new([3]);
         set_streams(&mut slots, ClusterId(0), &["A-COPY", "ORDERS"]);
-        add_app(&mut slots, ClusterId(0), "reader", Side::Reader, "A-COPY");
-        add_app(&mut slots, ClusterId(0), "writer", Side::Writer, "ORDERS");
+        add_app(&mut slots, ClusterId(0), "reader", AppSide::Reader, "A-COPY");
+        add_app(&mut slots, ClusterId(0), "writer", AppSide::Writer, "ORDERS");
         let (_, copy) = slots.stream(ClusterId(0), "A-COPY").unwrap();
         copy.origins = vec!["ORDERS".into()];
         copy.lanes.set_named(vec![LaneSlot { name: "billing".into(), urgency: Urgency::Idle }]);
-        slots.app(ClusterId(0), "reader", Side::Reader).unwrap().1.reads =
+        slots.app(ClusterId(0), "reader", AppSide::Reader).unwrap().1.reads =
             Some(Reading { stream: "A-COPY".into(), consumer: Some("billing".into()) });
         slots.rank(&[]);
         let region = &laid_out(&slots, size).clusters[0];
@@ -160,7 +160,7 @@ fn streams_and_apps_of_equal_rank_stand_side_by_side_in_name_order() {
     let mut slots = Slots::new([3]);
     set_streams(&mut slots, ClusterId(0), &["B", "A"]);
     for name in ["worker-10", "worker-2", "worker-1"] {
-        add_app(&mut slots, ClusterId(0), name, Side::Reader, "A");
+        add_app(&mut slots, ClusterId(0), name, AppSide::Reader, "A");
     }
     let region = &laid_out(&slots, (1280.0, 522.0)).clusters[0];
     let is_row = |all: &[Rect]| all.array_windows().all(|[a, b]| a.y == b.y && a.right() < b.x);

@@ -6,7 +6,7 @@ use super::form::{Form, Stretch};
 use super::lanes::{LaneNames, LanePlaces, NAME_LINE_HEIGHT};
 use super::slots::ClusterSlots;
 use super::streams::{LINE_GAP, StreamRowPlace, TITLE_HEIGHT, cells_height, name_room, row_height};
-use super::{ClusterLayout, FOOTER_HEIGHT, Point, Position, REGION_PADDING, Rect, app_column};
+use super::{ClusterLayout, FOOTER_HEIGHT, Point, REGION_PADDING, Rect, RegionRole, app_column};
 
 /// The height of a panel's first line.
 const HEADER_HEIGHT: f64 = 31.0;
@@ -107,7 +107,7 @@ pub(super) fn place(
     ClusterLayout {
         panel,
         framing: cluster.framing,
-        position: Position::Free,
+        position: RegionRole::Free,
         folded: false,
         radius,
         servers: rows.iter().map(|row| Point::new(columns.servers_x, row.centre().y)).collect(),

@@ -14,7 +14,7 @@ use windtunnel_model::{
     Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::apps::holding::{Holding, Progress, Transfer};
+use windtunnel_query::apps::holding::{Holding, ObjectTransfer, TransferProgress};
 use windtunnel_query::format::size;
 use windtunnel_query::streams::stream_content::get;
 use windtunnel_text::{count, escaped, grouped};
@@ -262,40 +262,43 @@ fn add_chips(
 }
 
 /// Adds the object that an app sends or receives, as a bar of chunks.
-fn add_transfer(cx: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
-    let Transfer { name, progress, .. } = transfer;
+fn add_transfer(cx: StageContext<'_>, transfer: &ObjectTransfer, card: &mut AppPill) {
+    let ObjectTransfer { name, progress, .. } = transfer;
     let total_size = size(transfer.size);
     let verb = match progress {
-        Progress::Sending => "sends",
-        Progress::Sent => "sent",
-        Progress::NotSent => "could not send",
-        Progress::Receiving(_) => "gets",
-        Progress::DigestMatches => "got",
-        Progress::DigestDiffers | Progress::NotReceived => "could not get",
+        TransferProgress::Sending => "sends",
+        TransferProgress::Sent => "sent",
+        TransferProgress::NotSent => "could not send",
+        TransferProgress::Receiving(_) => "gets",
+        TransferProgress::DigestMatches => "got",
+        TransferProgress::DigestDiffers | TransferProgress::NotReceived => "could not get",
     };
     let chunks = count(transfer.chunks.len() as u64, "chunk");
     let (brief, second_clause, tone) = match progress {
-        Progress::Sending | Progress::Sent => {
+        TransferProgress::Sending | TransferProgress::Sent => {
             (format!("{total_size} in {chunks}"), ", then the metadata", Tone::Muted)
         }
-        Progress::Receiving(bytes) => (
+        TransferProgress::Receiving(bytes) => (
             format!("{} of {total_size}", size(*bytes)),
             ", then it checks the digest",
             Tone::Muted,
         ),
-        Progress::DigestMatches => ("The digest matches".to_owned(), "", Tone::Ack),
-        Progress::DigestDiffers => ("The digest does not match".to_owned(), "", Tone::Fault),
-        Progress::NotSent => {
+        TransferProgress::DigestMatches => ("The digest matches".to_owned(), "", Tone::Ack),
+        TransferProgress::DigestDiffers => {
+            ("The digest does not match".to_owned(), "", Tone::Fault)
+        }
+        TransferProgress::NotSent => {
             let acked = transfer.chunks.iter().filter(|has_ack| **has_ack).count();
             (format!("Acks for {acked} of {chunks}"), "", Tone::Fault)
         }
-        Progress::NotReceived => ("Failed".to_owned(), "", Tone::Fault),
+        TransferProgress::NotReceived => ("Failed".to_owned(), "", Tone::Fault),
     };
     let status = format!("{brief}{second_clause}");
     card.a11y = format!(", {verb} {name}: {status}");
     let Some(activity) = card.activity.take() else { return };
     if card.rect.h <= TWO_LINE_CARD_HEIGHT {
-        let is_checked = matches!(progress, Progress::DigestMatches | Progress::DigestDiffers);
+        let is_checked =
+            matches!(progress, TransferProgress::DigestMatches | TransferProgress::DigestDiffers);
         let text = if is_checked { brief } else { format!("{verb} {name}") };
         let room = card.rect.right() - activity.at.x - PAD;
         card.activity = Some(Label { text: fit(&text, activity.style, room), tone, ..activity });
@@ -314,7 +317,7 @@ fn add_transfer(cx: StageContext<'_>, transfer: &Transfer, card: &mut AppPill) {
     for run in runs(&transfer.chunks, bar, bar.w / 3.0) {
         let (tone, look) = if run.is_there {
             (tint, ChipLook::Pale)
-        } else if matches!(progress, Progress::DigestDiffers) {
+        } else if matches!(progress, TransferProgress::DigestDiffers) {
             (Tone::Fault, ChipLook::Dashed)
         } else {
             (Tone::Edge, ChipLook::Dashed)

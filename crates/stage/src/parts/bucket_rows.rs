@@ -10,7 +10,7 @@ use windtunnel_engine::world::results::PublishOutcome;
 use windtunnel_engine::world::{ClusterId, StreamView, World};
 use windtunnel_model::TextStyle;
 use windtunnel_query::names::Names;
-use windtunnel_query::stores::bucket::{self, Loss, chunk_sequences};
+use windtunnel_query::stores::bucket::{self, RefusedUpdate, chunk_sequences};
 use windtunnel_query::streams::stream_content::{Stream, get};
 
 use super::cell_text::CellWords;
@@ -156,7 +156,7 @@ fn is_nuid(id: &str) -> bool {
 
 fn keys(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry> {
     let bucket = Bucket::from_stream(stream);
-    let losses = Loss::all(names, owner.name, &bucket);
+    let losses = RefusedUpdate::all(names, owner.name, &bucket);
     let entry = |key: Key| {
         let key_losses = losses.iter().filter(|(lost_key, _)| *lost_key == key.name);
         Entry::Key { too_late: key_losses.map(|(_, loss)| loss.by).collect(), key }

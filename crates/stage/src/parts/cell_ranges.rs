@@ -10,7 +10,7 @@ use windtunnel_text::grouped;
 
 use super::cell_row::{CELL_GAP, Piece, range_text};
 use super::harm::Tally;
-use super::sequences::{Content, MAX_SCANNED, Sequences};
+use super::sequences::{MAX_SCANNED, SequenceContent, Sequences};
 use crate::layout::labels::centred;
 
 /// The most messages of a range whose reasons for removal are compared.
@@ -187,16 +187,18 @@ pub(super) fn labels(
         return small_lines([numbers(&reached), word.to_owned()], rect);
     }
     let word = match sequences.at(*range.end()) {
-        Content::Missing if is_ahead => "missing",
+        SequenceContent::Missing if is_ahead => "missing",
         // The origin may have removed the first ones, which are then never copied.
-        Content::Expected { .. } if is_ahead => match sequences.at(*range.start()) {
-            Content::Expected { .. } => "to copy",
+        SequenceContent::Expected { .. } if is_ahead => match sequences.at(*range.start()) {
+            SequenceContent::Expected { .. } => "to copy",
             _ => "not copied",
         },
-        Content::Missed if is_ahead => "not copied",
-        Content::Removed | Content::Missed if !sequences.has_any(range) => sequences.gap_word(),
+        SequenceContent::Missed if is_ahead => "not copied",
+        SequenceContent::Removed | SequenceContent::Missed if !sequences.has_any(range) => {
+            sequences.gap_word()
+        }
         // Only a relative has these sequences.
-        Content::Nothing if !sequences.has_any(range) => return Vec::new(),
+        SequenceContent::Nothing if !sequences.has_any(range) => return Vec::new(),
         _ if *range.end() > last && !is_ahead => "not here",
         _ if sequences.is_mirror_with_gap(range) => "with gaps",
         _ if *range.end() == end => "newer",

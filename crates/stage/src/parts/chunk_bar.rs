@@ -11,7 +11,7 @@ const MIN_RUN_WIDTH: f64 = 7.0;
 const CHUNK_GAP: f64 = 3.0;
 
 /// A chunk, or several that are all there or all missing.
-pub(super) struct Run {
+pub(super) struct ChunkRange {
     /// Their indices.
     pub(super) chunks: Range<usize>,
     pub(super) is_there: bool,
@@ -20,7 +20,7 @@ pub(super) struct Run {
 
 /// Divides a box among chunks; `chunks` says for each whether it is present. A chunk that is drawn by itself
 /// is at most `max_chunk_width` wide.
-pub(super) fn runs(chunks: &[bool], rect: Rect, max_chunk_width: f64) -> Vec<Run> {
+pub(super) fn runs(chunks: &[bool], rect: Rect, max_chunk_width: f64) -> Vec<ChunkRange> {
     let single_width =
         ((rect.w + CHUNK_GAP) / chunks.len().max(1) as f64 - CHUNK_GAP).min(max_chunk_width);
     let is_drawn_singly = single_width >= MIN_RUN_WIDTH;
@@ -42,7 +42,7 @@ pub(super) fn runs(chunks: &[bool], rect: Rect, max_chunk_width: f64) -> Vec<Run
         } else {
             (share, span * CHUNK_GAP / (MIN_RUN_WIDTH + CHUNK_GAP))
         };
-        let run = Run {
+        let run = ChunkRange {
             chunks: first..first + group.len(),
             is_there: group[0],
             rect: Rect { x, w, ..rect },

@@ -15,7 +15,7 @@ use windtunnel_text::{count, list};
 
 use super::StageContext;
 use crate::layout::labels::{LabelPlacer, centred, fit, plate};
-use crate::layout::{ClusterLayout, Framing, Position};
+use crate::layout::{ClusterLayout, Framing, RegionRole};
 
 /// Draws the panels.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
@@ -78,7 +78,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
 /// Returns the last line of a region, which counts the streams that are not shown.
 fn hidden_count(layout: &ClusterLayout, hidden: u64) -> Label {
     let text = match layout.position {
-        Position::SlimSpoke => format!("+{}", count(hidden, "stream")),
+        RegionRole::SlimSpoke => format!("+{}", count(hidden, "stream")),
         _ => count(hidden, "more stream"),
     };
     let at = Point::new(layout.header().x + 16.0, layout.panel.bottom() - 8.0);

@@ -18,7 +18,7 @@ use windtunnel_query::names::Names;
 
 use super::token_row::TokenSize;
 use super::token_workers::Follower;
-use crate::layout::{Layout, Position, StreamRowPlace};
+use crate::layout::{Layout, RegionRole, StreamRowPlace};
 
 /// The things that the user looks at and works with.
 #[derive(Debug, Clone, Copy, Default)]
@@ -141,7 +141,7 @@ impl<'a> StageContext<'a> {
 
     /// Returns whether a region is a spoke on a phone.
     pub(super) fn is_slim(&self, cluster: ClusterId) -> bool {
-        self.layout.cluster(cluster).is_some_and(|it| it.position == Position::SlimSpoke)
+        self.layout.cluster(cluster).is_some_and(|it| it.position == RegionRole::SlimSpoke)
     }
 
     /// Returns whether one flow is shown around a hub. The topic is then where messages go, so details are

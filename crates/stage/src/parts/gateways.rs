@@ -9,7 +9,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world;
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{ClusterPanel, LinkKind, LinkLine, LinkState, Point, Tone};
+use windtunnel_model::{ClusterPanel, LinkLine, LinkLineKind, LinkState, Point, Tone};
 use windtunnel_query::format::link_properties;
 use windtunnel_text::count;
 
@@ -98,7 +98,7 @@ fn gateway(
     let [a, b] = join.clusters.map(|cluster| cx.names.cluster(cluster));
     let spoken_state = remark.unwrap_or_else(|| describe_link(line.state, Some(slowest)));
     Some(LinkLine {
-        kind: LinkKind::Gateway,
+        kind: LinkLineKind::Gateway,
         // Faults are aimed at the clusters, because two servers would just dial others.
         names: [a, b].map(Arc::from),
         connected: connections > 0,

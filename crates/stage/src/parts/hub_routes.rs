@@ -6,7 +6,7 @@ use windtunnel_model::{Path, Point, Rect, StreamRow};
 
 use super::context::StageContext;
 use crate::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
-use crate::layout::{ClusterLayout, Position, StreamRowPlace};
+use crate::layout::{ClusterLayout, RegionRole, StreamRowPlace};
 
 /// The distance below the hub's upper edge at which arrows run from link to link.
 const PASSAGE_DEPTH: f64 = 11.0;
@@ -37,7 +37,7 @@ pub(super) fn between_streams(
     }
     let [origin, copy] = [from, to].map(|end| &cx.layout.clusters[end.cluster]);
     let mut half = |end: End<'_>, own: &ClusterLayout, other: &ClusterLayout| {
-        if own.position == Position::Hub {
+        if own.position == RegionRole::Hub {
             within_hub(cx, router, end, Point::new(other.link_start().x, passage_y))
         } else {
             down_link(router, end.place, own, passage_y)

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
-use windtunnel_model::{FlowLine, LinkKind, LinkLine, LinkState, Path, Point, Rect, Stage};
+use windtunnel_model::{FlowLine, LinkLine, LinkLineKind, LinkState, Path, Point, Rect, Stage};
 use windtunnel_query::Entity;
 use windtunnel_query::format::link_properties;
 use windtunnel_query::outages::retry::Retry;
@@ -129,7 +129,7 @@ fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Op
     };
     let connected = pairs.iter().filter(is_connected).count();
     let link = world.sim().link(drawn.ends[0], drawn.ends[1]);
-    let drawn = LinkLine { kind: LinkKind::Leaf, connected: connected > 0, ..drawn };
+    let drawn = LinkLine { kind: LinkLineKind::Leaf, connected: connected > 0, ..drawn };
     let mut drawn = with_label(cx, placer, drawn, link, None, remark.as_deref());
     let [one, other] = join.clusters.map(|cluster| cx.names.cluster(cluster));
     let spoken_state = remark.unwrap_or_else(|| {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{Link, LinkSpec, ProcId, ProcState};
 use windtunnel_engine::world::{self, ClusterId, World};
 use windtunnel_model::{
-    AppPill, BAND_CLEARANCE, LinkKind, LinkLine, LinkState, Path, Pill, Point, Rect, ServerHex,
+    AppPill, BAND_CLEARANCE, LinkLine, LinkLineKind, LinkState, Path, Pill, Point, Rect, ServerHex,
     Stage, Tone,
 };
 use windtunnel_query::Entity;
@@ -184,7 +184,7 @@ fn access(
 ) -> LinkLine {
     let link = cx.world().sim().link(app.process, server.process);
     let line = LinkLine {
-        kind: LinkKind::Access,
+        kind: LinkLineKind::Access,
         connected: app.connected_to == Some(server.process) && app.state != ProcState::Down,
         ..line(cx, app.process, server.process, access_path(cx, stage, app, server), link)
     };
@@ -208,7 +208,7 @@ pub(super) fn line(
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.link(a, b) || cx.hovered.is_focus(&entity),
         entity,
-        kind: LinkKind::Route,
+        kind: LinkLineKind::Route,
         ends: [a, b],
         bundled: Vec::new(),
         names: [Arc::from(world.name(a)), Arc::from(world.name(b))],
@@ -256,7 +256,7 @@ pub(super) fn with_label(
     // If the world has gateways too, a leaf link is labelled as such where there is room.
     let mut links = cx.world().topology().links.iter();
     let is_named =
-        line.kind == LinkKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
+        line.kind == LinkLineKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = if is_named { text.as_ref().map(|text| format!("leaf {text}")) } else { None };
     let is_passable =
         matches!(line.state, LinkState::Ok | LinkState::Lossy) && line.retry.is_none();
@@ -265,7 +265,7 @@ pub(super) fn with_label(
         0 => format_delay(spec.latency),
         _ => format!("{} lost", loss(&spec)),
     });
-    if line.kind == LinkKind::Leaf {
+    if line.kind == LinkLineKind::Leaf {
         let tone = line.tone();
         line.pill = text.as_ref().and_then(|text| between_regions(cx, placer, &line, text, tone));
     }
@@ -304,14 +304,14 @@ fn pill(
 ) -> Option<Pill> {
     let has_fault = !matches!(line.state, LinkState::Ok);
     let tone = line.tone();
-    if line.is_band || (line.kind == LinkKind::Leaf && cx.layout.hub().is_some()) {
+    if line.is_band || (line.kind == LinkLineKind::Leaf && cx.layout.hub().is_some()) {
         return beside_band(placer, line, text, tone);
     }
     // Several positions are tried, so that the labels of crossing links do not collide. The sign of a broken
     // link is in its middle, so its label stands beside it.
     let beside = if has_fault { [15.0, -15.0] } else { [0.0, 20.0] };
     let has_sign = !matches!(line.state, LinkState::Ok | LinkState::Lossy);
-    let gap = if line.kind == LinkKind::Leaf && !has_sign {
+    let gap = if line.kind == LinkLineKind::Leaf && !has_sign {
         between_panels(cx, line)
     } else {
         Vec::new()

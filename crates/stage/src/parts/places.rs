@@ -6,7 +6,7 @@ use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClusterId, ConsumerView, Role, StreamView};
-use windtunnel_model::tints::Origin;
+use windtunnel_model::tints::TintedSource;
 use windtunnel_query::Entity;
 use windtunnel_query::apps::app_streams::Uses;
 use windtunnel_query::apps::holding::Holding;
@@ -21,7 +21,7 @@ use super::consumer_words::{consumers_in_use, has_lane};
 use super::context::{Attention, StreamPlace, stream_entity};
 use super::copy_status::filtered_copies;
 use super::lane_state::LaneState;
-use crate::layout::{CardBody, CopyEdge, LaneSlot, Side, Slots, StreamNeeds, Urgency};
+use crate::layout::{AppSide, CardBody, CopyEdge, LaneSlot, Slots, StreamNeeds, Urgency};
 
 /// The maximum number of arrow labels that get room.
 const MAX_ROWS: usize = 6;
@@ -81,9 +81,9 @@ impl<'a> SlotAssigner<'a> {
             let spec = self.names.spec(process);
             let role = role(self.names, process);
             let side = match role {
-                Role::Publisher | Role::Program => Side::Writer,
-                Role::Subscriber | Role::Worker => Side::Reader,
-                Role::Wire | Role::Console => Side::Any,
+                Role::Publisher | Role::Program => AppSide::Writer,
+                Role::Subscriber | Role::Worker => AppSide::Reader,
+                Role::Wire | Role::Console => AppSide::Any,
             };
             let (index, slot) = slots.app(cluster, world.name(process), side)?;
             let has_open_ops = |client: &Client| client.open_ops() > 0;
@@ -138,7 +138,7 @@ impl<'a> SlotAssigner<'a> {
                 None => {}
             }
             let has_only_read = slot.reads.is_some() && slot.writes.is_none() && !publishes;
-            slot.is_below = side == Side::Reader || (role == Role::Publisher && has_only_read);
+            slot.is_below = side == AppSide::Reader || (role == Role::Publisher && has_only_read);
             // In one flow, the room below a stream is for the arrows to its copies, and for workers.
             if !attention.shown.is_empty() {
                 slot.is_below &= slot.reads.as_ref().is_some_and(|it| it.consumer.is_some());
@@ -309,8 +309,8 @@ impl<'a> SlotAssigner<'a> {
     }
 
     /// Returns the origins of the streams that have several.
-    pub(super) fn origins(self) -> Vec<Origin> {
-        let mut origins: Vec<Origin> = Vec::new();
+    pub(super) fn origins(self) -> Vec<TintedSource> {
+        let mut origins: Vec<TintedSource> = Vec::new();
         for stream in self.streams {
             let sources = self.flows.iter().filter(|flow| flow.has_destination(stream));
             let sourced =
@@ -320,7 +320,7 @@ impl<'a> SlotAssigner<'a> {
             }
             for origin in sourced {
                 let name = format!("{} in {}", origin.name, self.names.cluster(origin.cluster));
-                let origin = Origin { stream: origin.key(), name: name.into() };
+                let origin = TintedSource { stream: origin.key(), name: name.into() };
                 if !origins.contains(&origin) {
                     origins.push(origin);
                 }

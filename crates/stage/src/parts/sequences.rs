@@ -36,7 +36,7 @@ const EDGE_MESSAGES: usize = 3;
 
 /// What a stream has at a sequence.
 #[derive(Clone, Copy)]
-pub(super) enum Content<'a> {
+pub(super) enum SequenceContent<'a> {
     Stored(&'a StoredMessage),
     Removed,
     /// A message that is in the log of a server, and not stored yet.
@@ -163,7 +163,7 @@ impl<'a> Sequences<'a> {
     /// Returns the number of log entries with which a range begins.
     pub(super) fn leading_log_entries(&self, range: &RangeInclusive<u64>) -> u64 {
         let start = *range.start();
-        if !matches!(self.at(start), Content::InLog(_) | Content::WithRival(..)) {
+        if !matches!(self.at(start), SequenceContent::InLog(_) | SequenceContent::WithRival(..)) {
             return 0;
         }
         let last = match self.replica {
@@ -186,7 +186,7 @@ impl<'a> Sequences<'a> {
     /// Returns the number of stored messages in a range that begins with removed ones or ends with lost ones,
     /// up to [`MAX_SCANNED`].
     pub(super) fn stored_among_gone(&self, range: &RangeInclusive<u64>) -> usize {
-        if *range.start() >= self.first && !matches!(self.at(*range.end()), Content::Lost) {
+        if *range.start() >= self.first && !matches!(self.at(*range.end()), SequenceContent::Lost) {
             return 0;
         }
         let stored = self.stream.store().iter_from(*range.start()).take(MAX_SCANNED);
@@ -324,61 +324,65 @@ impl<'a> Sequences<'a> {
     }
 
     /// Returns what the stream has at a sequence.
-    pub(super) fn at(&self, seq: u64) -> Content<'a> {
+    pub(super) fn at(&self, seq: u64) -> SequenceContent<'a> {
         if let Some(message) = stream_content::get(self.stream, seq) {
-            Content::Stored(message)
+            SequenceContent::Stored(message)
         } else if self.has_missed(seq) {
-            Content::Missed
+            SequenceContent::Missed
         } else if seq < self.first && self.origin.is_some() && self.harm.at(seq).is_none() {
             // A mirror may never have had it.
-            Content::Nothing
+            SequenceContent::Nothing
         } else if seq <= last_seq(self.stream) {
-            Content::Removed
+            SequenceContent::Removed
         } else if seq <= self.last_in_log {
             self.not_stored(seq)
         } else if seq <= self.last_lost {
-            if self.lost.contains_key(&seq) { Content::Lost } else { Content::Nothing }
+            if self.lost.contains_key(&seq) {
+                SequenceContent::Lost
+            } else {
+                SequenceContent::Nothing
+            }
         } else {
-            self.with_rival(seq).or_else(|| self.expected(seq)).unwrap_or(Content::Nothing)
+            self.with_rival(seq).or_else(|| self.expected(seq)).unwrap_or(SequenceContent::Nothing)
         }
     }
 
     /// Returns what is at a sequence after the last stored one, up to which some log reaches.
-    fn not_stored(&self, seq: u64) -> Content<'a> {
+    fn not_stored(&self, seq: u64) -> SequenceContent<'a> {
         let mut replicas = self.owner.replicas.iter();
         let Some(own) = self.replica else {
-            return Content::InLog(replicas.find_map(|it| stream_content::in_log(it, seq)));
+            return SequenceContent::InLog(replicas.find_map(|it| stream_content::in_log(it, seq)));
         };
         if seq <= stream_content::last_seq_with_log(own) {
-            Content::InLog(stream_content::in_log(own, seq))
+            SequenceContent::InLog(stream_content::in_log(own, seq))
         } else if replicas.any(|it| stream_content::get(it.stream, seq).is_some()) {
-            Content::Missing
+            SequenceContent::Missing
         } else {
-            Content::Nothing
+            SequenceContent::Nothing
         }
     }
 
-    /// Returns [`Content::WithRival`] if the entry of a leader without a majority has this place.
-    fn with_rival(&self, seq: u64) -> Option<Content<'a>> {
+    /// Returns [`SequenceContent::WithRival`] if the entry of a leader without a majority has this place.
+    fn with_rival(&self, seq: u64) -> Option<SequenceContent<'a>> {
         let mut nth = seq - self.last_lost;
         for rival in &self.rivals {
             if nth <= entries_in_log(rival) {
                 let message = stream_content::in_log(rival, last_seq(rival.stream) + nth);
-                return Some(Content::WithRival(rival.server, message));
+                return Some(SequenceContent::WithRival(rival.server, message));
             }
             nth -= entries_in_log(rival);
         }
         None
     }
 
-    /// Returns [`Content::Expected`] if a mirror has yet to copy this sequence.
-    fn expected(&self, seq: u64) -> Option<Content<'a>> {
+    /// Returns [`SequenceContent::Expected`] if a mirror has yet to copy this sequence.
+    fn expected(&self, seq: u64) -> Option<SequenceContent<'a>> {
         let (flow, origin) = self.origin?;
         let reader = StreamReader::Copy { stream: self.owner, source: flow.source };
         let status = self.cx.statuses.status(stream_content::get(origin, seq)?.into(), reader);
         let is_in_flight = flow.state == FlowState::CatchingUp && !flow.is_cut_off(self.cx.world());
         let is_expected = matches!(status, MessageStatus::Waiting(_));
-        is_expected.then_some(Content::Expected { is_in_flight })
+        is_expected.then_some(SequenceContent::Expected { is_in_flight })
     }
 
     /// Returns all words for the cell of a sequence; none if it has only its number.
@@ -387,33 +391,35 @@ impl<'a> Sequences<'a> {
         let with_title =
             |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
         let words = match self.at(seq) {
-            Content::Stored(message) => self.stored_words(message, has_room_for_notes),
-            Content::InLog(message) if self.replica.is_some() => {
+            SequenceContent::Stored(message) => self.stored_words(message, has_room_for_notes),
+            SequenceContent::InLog(message) if self.replica.is_some() => {
                 let reaches_it = |it: &&Replica<'_>| stream_content::last_seq_with_log(it) >= seq;
                 let is_alone = owner.replicas.iter().filter(reaches_it).count() < 2
                     || !rivals(owner).is_empty();
                 let heading = if is_alone { "only in its log" } else { "in its log" };
                 self.without_sequence(heading.to_owned(), message)
             }
-            Content::WithRival(server, message) => {
+            SequenceContent::WithRival(server, message) => {
                 let server = cx.world().short_name(server);
                 self.without_sequence(format!("only in {server}'s log"), message)
             }
-            Content::Missing => with_title("missing"),
-            Content::Missed => CellWords::numbered(seq),
-            Content::InLog(message) => {
+            SequenceContent::Missing => with_title("missing"),
+            SequenceContent::Missed => CellWords::numbered(seq),
+            SequenceContent::InLog(message) => {
                 let words = message.map(|it| self.describe(seq, &it.subject, &it.payload));
                 CellWords {
                     note: Some("in a log".to_owned()),
                     ..words.unwrap_or_else(|| with_title(""))
                 }
             }
-            Content::Lost | Content::Removed => self.gone_words(seq, self.harm_at(seq)?),
+            SequenceContent::Lost | SequenceContent::Removed => {
+                self.gone_words(seq, self.harm_at(seq)?)
+            }
             // In a single line, these words would push the stored messages out of view.
-            Content::Expected { .. } if !has_room_for_notes => return None,
-            Content::Expected { is_in_flight: true } => with_title("on its way"),
-            Content::Expected { is_in_flight: false } => with_title("not copied"),
-            Content::Nothing => return None,
+            SequenceContent::Expected { .. } if !has_room_for_notes => return None,
+            SequenceContent::Expected { is_in_flight: true } => with_title("on its way"),
+            SequenceContent::Expected { is_in_flight: false } => with_title("not copied"),
+            SequenceContent::Nothing => return None,
         };
         Some(CellWords { harm: self.harm_at(seq).map(Count::state), ..words })
     }
@@ -485,7 +491,7 @@ impl<'a> Sequences<'a> {
     /// A bucket has no outlines, because it removes a message with nearly every write.
     pub(super) fn outline_words(&self, seq: u64) -> Option<CellWords> {
         if self.contents.is_some()
-            || !matches!(self.at(seq), Content::Removed)
+            || !matches!(self.at(seq), SequenceContent::Removed)
             || self.harm_at(seq).is_some()
         {
             return None;

@@ -1,7 +1,7 @@
 //! The words between a server and its row in an unfolded region: its role for the stream in the rows, its
 //! term if that is disputed, its faults, and how many of its messages are not on disk yet.
 
-use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::faults::WIN;
@@ -67,7 +67,7 @@ pub(super) fn add(
         let tone = if is_cut_off { Tone::Fault } else { Tone::Muted };
         details.push(Detail { text: reach.join(", "), tone });
     }
-    let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == Role::Leader);
+    let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == RaftRole::Leader);
     if hex.state == ProcState::Down && has_led {
         details.push(Detail { text: "was the leader".to_owned(), tone: Tone::Muted });
     }
@@ -141,9 +141,9 @@ fn role(world: &World, hex: &ServerHex, replica: Option<&Replica<'_>>) -> Option
         ProcState::Up if replica?.is_leader => ("leader", Tone::Text),
         ProcState::Up if has_stopped => ("JetStream off", Tone::Fault),
         ProcState::Up => match replica?.raft?.role() {
-            Role::Follower => ("follower", Tone::Muted),
-            Role::Candidate => ("candidate", Tone::Deliver),
-            Role::Leader => ("elected", Tone::Text),
+            RaftRole::Follower => ("follower", Tone::Muted),
+            RaftRole::Candidate => ("candidate", Tone::Deliver),
+            RaftRole::Leader => ("elected", Tone::Text),
         },
     };
     Some(Detail { text: text.to_owned(), tone })

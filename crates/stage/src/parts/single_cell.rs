@@ -9,7 +9,7 @@ use windtunnel_text::count;
 
 use super::context::{StageContext, message_entity};
 use super::flow_status;
-use super::sequences::{Content, Sequences};
+use super::sequences::{SequenceContent, Sequences};
 use crate::layout::labels::centred;
 
 /// Returns the cell of a sequence with only its number; none if nothing is there.
@@ -21,30 +21,30 @@ pub(super) fn cell(
 ) -> Option<Cell> {
     let content = sequences.at(seq);
     let (kind, description) = match content {
-        Content::Stored(message) => {
+        SequenceContent::Stored(message) => {
             let kind = if is_tombstone(message) { CellKind::Tombstone } else { CellKind::Live };
             (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
         }
-        Content::Removed => (CellKind::Gap, "removed".to_owned()),
-        Content::Missed => (CellKind::Gap, "never copied".to_owned()),
-        Content::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
-        Content::WithRival(..) => (CellKind::Appended, String::new()),
-        Content::Missing => (CellKind::Missing, "missing".to_owned()),
-        Content::Lost => (CellKind::Lost, "acknowledged".to_owned()),
-        Content::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
-        Content::Nothing => return None,
+        SequenceContent::Removed => (CellKind::Gap, "removed".to_owned()),
+        SequenceContent::Missed => (CellKind::Gap, "never copied".to_owned()),
+        SequenceContent::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
+        SequenceContent::WithRival(..) => (CellKind::Appended, String::new()),
+        SequenceContent::Missing => (CellKind::Missing, "missing".to_owned()),
+        SequenceContent::Lost => (CellKind::Lost, "acknowledged".to_owned()),
+        SequenceContent::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
+        SequenceContent::Nothing => return None,
     };
     let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
     cell.a11y = format!("sequence {seq}, {description}");
     cell.harm = sequences.harm_at(seq);
     match content {
-        Content::Stored(it) => {
+        SequenceContent::Stored(it) => {
             let (tone, topic) =
                 cx.tint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
             cell.tone = tone;
             cell.topic = Some(topic);
         }
-        Content::InLog(Some(it)) | Content::WithRival(_, Some(it)) => {
+        SequenceContent::InLog(Some(it)) | SequenceContent::WithRival(_, Some(it)) => {
             // A mirror's message has the colour that it has in the origin.
             let mirror = cx.flows_into(sequences.owner).find(|flow| flow.is_mirror());
             let origin = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
@@ -61,8 +61,8 @@ pub(super) fn cell(
         _ => cell.tone,
     };
     let in_log_of = match content {
-        Content::WithRival(server, _) => Some(server),
-        Content::InLog(_) => sequences.replica.map(|it| it.server),
+        SequenceContent::WithRival(server, _) => Some(server),
+        SequenceContent::InLog(_) => sequences.replica.map(|it| it.server),
         _ => None,
     };
     if let Some(server) = in_log_of {
@@ -111,7 +111,7 @@ pub(super) fn add_signs(
     flushed: Option<u64>,
     cell: &mut Cell,
 ) {
-    let Content::Stored(message) = sequences.at(cell.seq) else { return };
+    let SequenceContent::Stored(message) = sequences.at(cell.seq) else { return };
     // A figure has no legend, without which a cut corner looks like a glitch.
     let is_retained = || !cx.is_figure && flow_status::is_retained(origins, message);
     let replicas = sequences.replica.map_or(&*sequences.owner.replicas, std::slice::from_ref);

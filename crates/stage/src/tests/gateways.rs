@@ -1,6 +1,6 @@
 //! The gateways of a super-cluster, at several sizes.
 
-use windtunnel_model::{LinkKind, LinkLine, Sign};
+use windtunnel_model::{LinkLine, LinkLineKind, Sign};
 use windtunnel_testing::worlds;
 
 use super::*;
@@ -14,7 +14,7 @@ fn mesh(clusters: &[&str]) -> Scene {
 }
 
 fn gateways(stage: &Stage) -> Vec<&LinkLine> {
-    stage.links.iter().filter(|link| link.kind == LinkKind::Gateway).collect()
+    stage.links.iter().filter(|link| link.kind == LinkLineKind::Gateway).collect()
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
             scene.resize(width, height);
             let stage = scene.stage();
             assert_eq!(gateways(&stage).len(), count);
-            assert!(stage.links.iter().all(|link| link.kind != LinkKind::Leaf));
+            assert!(stage.links.iter().all(|link| link.kind != LinkLineKind::Leaf));
             assert!(
                 [Sign::Gateway, Sign::MetaLeader]
                     .iter()

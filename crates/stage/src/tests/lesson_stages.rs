@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
 use windtunnel_lesson::{Autoplay, PollResult, WaitReason};
-use windtunnel_model::{CellKind, Icon, LinkKind, Point, Sign};
+use windtunnel_model::{CellKind, Icon, LinkLineKind, Point, Sign};
 use windtunnel_testing::files_in;
 
 use super::*;
@@ -143,7 +143,7 @@ fn only_the_candidate_that_leads_has_a_crown_and_no_wire_crosses_a_server() {
         for stage in SIZES[..2].iter().map(|size| unfolded(world, *size)) {
             assert!(stage.apps.iter().all(|app| (app.icon == Icon::Crown) == app.leads));
             leaders += stage.apps.iter().filter(|app| app.leads).count();
-            for wire in stage.links.iter().filter(|link| link.kind == LinkKind::Access) {
+            for wire in stage.links.iter().filter(|link| link.kind == LinkLineKind::Access) {
                 for hex in stage.servers.iter().filter(|hex| !wire.ends.contains(&hex.process)) {
                     let mut path = (0..50).map(|n| wire.path.point(f64::from(n) / 50.0));
                     let crosses =
@@ -224,7 +224,7 @@ fn a_mirror_has_one_mark_at_its_origin_and_the_latency_is_between_the_regions() 
         for stage in [(1280.0, 900.0), (1280.0, 220.0)].map(|size| unfolded(world, size)) {
             let marks: Vec<_> = stage.stream_rows.iter().flat_map(|row| &row.consumers).collect();
             assert_eq!(marks.len(), consumers.len().min(1));
-            let leafs = stage.links.iter().filter(|link| link.kind == LinkKind::Leaf);
+            let leafs = stage.links.iter().filter(|link| link.kind == LinkLineKind::Leaf);
             let at = leafs.filter_map(|link| link.pill.as_ref()).next().unwrap().rect.centre();
             let at = Rect::new(at.x, at.y, 0.0, 0.0);
             assert!(stage.clusters.iter().all(|cluster| !cluster.rect.contains(&at)), "{at:?}");

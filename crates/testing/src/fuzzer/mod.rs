@@ -31,7 +31,7 @@ const MAX_SHRINK_ATTEMPTS: u32 = 1_500;
 const MAX_SHRINK_BYTES: usize = 10_000_000;
 
 /// A target of fuzzing.
-pub struct Target<'a> {
+pub struct FuzzTarget<'a> {
     /// Its name, with which the files of its failing inputs begin.
     pub name: &'static str,
     /// The recorded samples.
@@ -45,7 +45,7 @@ pub struct Target<'a> {
 /// The input that is being tried, and the time at which that began.
 type CurrentInput = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
 
-impl Target<'_> {
+impl FuzzTarget<'_> {
     /// Tries the inputs that failed before, and then new ones.
     pub fn fuzz(mut self) {
         // If two samples fail in the same way, the shorter one should be found.

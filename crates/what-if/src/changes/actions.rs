@@ -5,7 +5,7 @@ use windtunnel_engine::client::{Answer, Call, Draft, kv, object};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::Input;
 
-use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
 use super::plan::{Plan, api_subject};
 use super::thing::Thing;
 use super::value::{Value, ValueType};
@@ -21,7 +21,7 @@ pub static ACTION_GAP: ChangeKind = ChangeKind {
     title: "Wait before an action",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(600), zero: Some(NO_WAIT) },
     ready: &[NO_WAIT, "30 s", "3 min"],
-    label: Label::Text("with {} before that action"),
+    label: RunLabel::Text("with {} before that action"),
     note: "",
     scope: Scope::Run { thing: Thing::Action, visit: set_gap },
 };
@@ -32,7 +32,7 @@ pub static ACTION: ChangeKind = ChangeKind {
     title: "Action",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: Label::Text("without that action"),
+    label: RunLabel::Text("without that action"),
     note: "Only the run's own actions are repeated. If this one guards against something that does not \
         happen in this run, the numbers cannot show why it is needed.",
     scope: Scope::Run { thing: Thing::Action, visit: leave_out },

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_engine::client::{Behaviour, Call, Draft};
 
 use super::configs::{Owner, for_each_config, recorded_configs};
-use super::field::Target;
-use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::field::ConfigTarget;
+use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
 use super::plan::Plan;
 use super::thing::Thing;
 use super::value::{Value, ValueType};
@@ -18,7 +18,7 @@ pub static CONSUMER_NAME: ChangeKind = ChangeKind {
     title: "Consumer name",
     value_type: ValueType::Choice(&["unique"]),
     ready: &["unique"],
-    label: Label::Text("with different consumer names"),
+    label: RunLabel::Text("with different consumer names"),
     note: "If a stream and its consumer have the same names in two domains, an ack for one consumer can \
         also reach the other.",
     scope: Scope::Run { thing: Thing::Configured(&[Owner::Consumer]), visit },
@@ -27,7 +27,7 @@ pub static CONSUMER_NAME: ChangeKind = ChangeKind {
 fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let consumers = recorded_configs(plan).iter().filter(|it| it.owner == Owner::Consumer);
     let ids: BTreeSet<&str> = consumers.map(|it| it.target.as_str()).collect();
-    let without_cluster = |id| Target::parse(id).map(|it| (it.stream, it.consumer));
+    let without_cluster = |id| ConfigTarget::parse(id).map(|it| (it.stream, it.consumer));
     let mut uses: BTreeMap<_, usize> = BTreeMap::new();
     for id in &ids {
         *uses.entry(without_cluster(id)).or_default() += 1;
@@ -46,7 +46,10 @@ fn visit(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 
 /// Renames a consumer in its configuration, in the calls that use it, and in its workers.
 fn rename(plan: &mut Plan, id: &str) {
-    let Some(Target { cluster, stream, consumer: Some(old) }) = Target::parse(id) else { return };
+    let Some(ConfigTarget { cluster, stream, consumer: Some(old) }) = ConfigTarget::parse(id)
+    else {
+        return;
+    };
     let new = format!("{old}-{cluster}");
     for_each_config(plan, |place, config| {
         for (key, value) in config {

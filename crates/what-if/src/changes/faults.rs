@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::{
-    CRASH, FaultKind, LOSE_DISK, PAUSE, POWER_CUT, STOP, Target, WIN,
+    CRASH, FaultKind, FaultTarget, LOSE_DISK, PAUSE, POWER_CUT, STOP, WIN,
 };
 use windtunnel_engine::world::{Cluster, Fault, Input, Topology};
 
-use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
 use super::plan::{Plan, TimedFault};
 use super::thing::Thing;
 use super::value::{Value, ValueType};
@@ -22,7 +22,7 @@ pub static FAULT: ChangeKind = ChangeKind {
     title: "Fault",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: Label::Text("without that fault"),
+    label: RunLabel::Text("without that fault"),
     note: "All other actions stay the same, even those that only made sense after this fault.",
     scope: Scope::Run { thing: Thing::Fault, visit: leave_out },
 };
@@ -33,7 +33,7 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     title: "Fault duration",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "3 min"],
-    label: Label::Text("with the fault healed after {}"),
+    label: RunLabel::Text("with the fault healed after {}"),
     note: "The other actions keep their times, so the fault may now overlap different ones.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_length },
 };
@@ -44,7 +44,7 @@ pub static FREEZE: ChangeKind = ChangeKind {
     title: "Freeze instead of crash",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "1 min"],
-    label: Label::Text("with a freeze of {} instead"),
+    label: RunLabel::Text("with a freeze of {} instead"),
     note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
     scope: Scope::Run { thing: Thing::Fault, visit: freeze },
 };
@@ -55,7 +55,7 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     title: "Kind of failure",
     value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
     ready: &["crash", "shutdown", "power cut", "disk loss"],
-    label: Label::Text("with a {} instead"),
+    label: RunLabel::Text("with a {} instead"),
     note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
         disk erases everything. Only a shutdown lets a leader hand over.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_kind },
@@ -79,7 +79,7 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "two followers",
         "its whole cluster",
     ],
-    label: Label::Text("with the fault on {}"),
+    label: RunLabel::Text("with the fault on {}"),
     note: "A stream needs an election only if its leader fails, and stops without a majority. Chance \
         decides who wins an election, so another run can end differently.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_victim },
@@ -91,7 +91,7 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     title: "Also crash",
     value_type: ValueType::Choice(&["its server"]),
     ready: &["its server"],
-    label: Label::Text("with its server crashing too"),
+    label: RunLabel::Text("with its server crashing too"),
     note: "This change does not restart that server.",
     scope: Scope::Run { thing: Thing::Fault, visit: crash_server_too },
 };
@@ -223,7 +223,7 @@ fn replace(plan: &mut Plan, actions: Range<usize>, model: &Fault) {
 }
 
 const fn breaks_links(fault: &Fault) -> bool {
-    matches!(fault.kind.target, Target::Link | Target::Direction | Target::Sides)
+    matches!(fault.kind.target, FaultTarget::Link | FaultTarget::Direction | FaultTarget::Sides)
 }
 
 /// Returns whether a run would mean the same with more servers. A new server would escape a fault that names

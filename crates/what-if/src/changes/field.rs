@@ -15,11 +15,11 @@ use super::kind::{Field, Visitor};
 use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
-use crate::run::Run;
+use crate::run::RecordedRun;
 
 /// The target of a change of a configuration: a stream, or one of its consumers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Target<'a> {
+pub struct ConfigTarget<'a> {
     /// The name of a cluster of its JetStream.
     pub cluster: &'a str,
     /// The name of the stream.
@@ -28,7 +28,7 @@ pub struct Target<'a> {
     pub consumer: Option<&'a str>,
 }
 
-impl<'a> Target<'a> {
+impl<'a> ConfigTarget<'a> {
     /// Reads `cluster/STREAM` or `cluster/STREAM/consumer`.
     pub fn parse(text: &'a str) -> Option<Self> {
         let mut names = text.split('/');
@@ -38,7 +38,7 @@ impl<'a> Target<'a> {
 
 /// Returns a stream or consumer in words, without the cluster if the run has only one.
 pub(super) fn subject(outline: &Outline<'_>, target: &str) -> String {
-    let Some(Target { cluster, stream, consumer }) = Target::parse(target) else {
+    let Some(ConfigTarget { cluster, stream, consumer }) = ConfigTarget::parse(target) else {
         return String::new();
     };
     let name = match consumer {
@@ -76,7 +76,7 @@ impl Field {
         &self,
         value_type: &ValueType,
         world: &World,
-        target: Target<'_>,
+        target: ConfigTarget<'_>,
     ) -> Option<Value> {
         let cluster = world.cluster_id(target.cluster)?;
         let (owner, config) = match target.consumer {
@@ -185,7 +185,7 @@ fn has_no_acks(config: &Config) -> bool {
     config.get("ack_policy").is_none_or(|policy| policy == "none")
 }
 
-impl Run {
+impl RecordedRun {
     /// Returns the streams and consumers that its programs create or update, as `STREAM` or
     /// `STREAM/consumer`. A change cannot reach into their code.
     pub fn configured_by_programs(&self) -> BTreeSet<String> {

@@ -15,7 +15,7 @@ pub struct ChangeKind {
     pub(super) value_type: ValueType,
     /// The values that the menu offers, as the user would type them.
     pub(super) ready: &'static [&'static str],
-    pub(super) label: Label,
+    pub(super) label: RunLabel,
     /// The setting's trade-off, which one run may not show; empty if it has no cost. It must be true of every
     /// run and every value.
     pub note: &'static str,
@@ -24,7 +24,7 @@ pub struct ChangeKind {
 
 /// The name of a changed run, such as "with R1". In a text, `{}` stands for the value.
 #[derive(Debug)]
-pub(super) enum Label {
+pub(super) enum RunLabel {
     Text(&'static str),
     /// The second text is for the value `none`.
     OrNone(&'static str, &'static str),

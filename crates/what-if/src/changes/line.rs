@@ -9,7 +9,7 @@ use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
 use super::{CHANGES, Change};
-use crate::run::Run;
+use crate::run::RecordedRun;
 
 /// The most things that an error lists.
 const MAX_LISTED: usize = 20;
@@ -65,7 +65,7 @@ impl ChangeLine {
     ///
     /// # Errors
     /// The run lacks the thing, or has no room for the value. The message names the things that it has.
-    pub fn resolve(&self, run: &Run) -> Result<Change, String> {
+    pub fn resolve(&self, run: &RecordedRun) -> Result<Change, String> {
         let outline = Outline::new(run, |_| false);
         let thing = self.kind.thing();
         let mut visitor = Visitor::default();
@@ -113,7 +113,7 @@ impl fmt::Display for ChangeLine {
 
 impl Change {
     /// Returns it as a line; none if the run lacks its target.
-    pub fn line(&self, run: &Run) -> Option<ChangeLine> {
+    pub fn line(&self, run: &RecordedRun) -> Option<ChangeLine> {
         let kind = self.row()?;
         let addresses = kind.thing().addresses(&Outline::new(run, |_| false), &self.target);
         Some(ChangeLine { address: addresses.into_iter().next()?, kind, value: self.value.clone() })

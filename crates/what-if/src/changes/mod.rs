@@ -29,18 +29,18 @@ use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::StreamKey;
 
-use super::run::Run;
-use kind::{Label, Scope, Visitor};
+use super::run::RecordedRun;
+use kind::{RunLabel, Scope, Visitor};
 use outline::Outline;
 use thing::Thing;
 use value::ValueType;
 
 pub use configs::Configured;
-pub use field::Target;
+pub use field::ConfigTarget;
 pub use kind::ChangeKind;
 pub use line::ChangeLine;
 pub(super) use plan::Plan;
-pub use survey::{Offer, Offers, Survey};
+pub use survey::{ChangeOffer, Offers, Survey};
 pub use value::Value;
 
 /// The kinds of changes.
@@ -115,7 +115,7 @@ pub struct Change {
 
 impl ChangeKind {
     /// Returns the things of a run that it can change. For several kinds, a [`Survey`] is quicker.
-    pub fn offers(&self, run: &Run) -> Vec<Offer> {
+    pub fn offers(&self, run: &RecordedRun) -> Vec<ChangeOffer> {
         Survey::from_outline(Outline::new(run, |_| false)).offers(self).listed
     }
 
@@ -128,7 +128,7 @@ impl ChangeKind {
     ///
     /// # Errors
     /// The text is not a valid value. The message names the valid values.
-    pub fn read(&self, run: &Run, target: &str, text: &str) -> Result<Change, String> {
+    pub fn read(&self, run: &RecordedRun, target: &str, text: &str) -> Result<Change, String> {
         let value =
             self.value_type.parse(text.trim()).ok_or_else(|| self.value_type.expectation())?;
         self.check(&Outline::new(run, |_| false), target, &value)?;
@@ -155,7 +155,7 @@ impl ChangeKind {
     }
 
     /// Returns a target in words: "between the servers of us-east". For many, a [`Survey`] is quicker.
-    pub fn subject(&self, run: &Run, target: &str) -> String {
+    pub fn subject(&self, run: &RecordedRun, target: &str) -> String {
         self.subject_in(&Outline::new(run, |_| false), target)
     }
 
@@ -179,7 +179,7 @@ impl ChangeKind {
     /// this is not one of its settings, or if another setting overrides it.
     pub fn value_in(&self, world: &World, target: &str) -> Option<Value> {
         let Scope::Config(field) = &self.scope else { return None };
-        field.value_in(&self.value_type, world, Target::parse(target)?)
+        field.value_in(&self.value_type, world, ConfigTarget::parse(target)?)
     }
 
     /// Checks that a target can have a value.
@@ -188,7 +188,7 @@ impl ChangeKind {
             return Err(self.value_type.expectation());
         }
         if let (ValueType::Replicas, Value::Number(replicas)) = (&self.value_type, value) {
-            let name = Target::parse(target).map_or("", |target| target.cluster);
+            let name = ConfigTarget::parse(target).map_or("", |target| target.cluster);
             let cluster = outline.regions.cluster(name);
             let servers = cluster.map_or(1, |cluster| cluster.servers.len() as u64);
             if *replicas > servers && !outline.allows_more_servers {
@@ -212,7 +212,8 @@ impl Change {
     /// Returns the stream whose configuration it changes, in the world of a run.
     pub fn stream(&self, world: &World) -> Option<StreamKey> {
         self.row()?.api_name()?;
-        let Target { cluster, stream, consumer: None } = Target::parse(&self.target)? else {
+        let ConfigTarget { cluster, stream, consumer: None } = ConfigTarget::parse(&self.target)?
+        else {
             return None;
         };
         let jetstream = world.topology().jetstream_of(world.cluster_id(cluster)?);
@@ -231,19 +232,19 @@ impl Change {
         let Some(kind) = self.row() else { return String::new() };
         let value = kind.format(&self.value);
         match kind.label {
-            Label::OrNone(_, text) if value == value::NONE => text.to_owned(),
-            Label::Text(text) | Label::OrNone(text, _) => text.replace("{}", &value),
-            Label::Computed(label) => label(&value),
+            RunLabel::OrNone(_, text) if value == value::NONE => text.to_owned(),
+            RunLabel::Text(text) | RunLabel::OrNone(text, _) => text.replace("{}", &value),
+            RunLabel::Computed(label) => label(&value),
         }
     }
 
     /// Returns the thing that it changes, in words; empty if its label says it all.
-    pub fn subject(&self, run: &Run) -> String {
+    pub fn subject(&self, run: &RecordedRun) -> String {
         self.row().map_or_else(String::new, |kind| kind.subject(run, &self.target))
     }
 
     /// Returns its kind with that thing: "Replicas (ORDERS)". Empty if its label says it all.
-    pub fn description(&self, run: &Run) -> String {
+    pub fn description(&self, run: &RecordedRun) -> String {
         let subject = self.subject(run);
         if subject.is_empty() {
             return String::new();
@@ -257,7 +258,7 @@ impl Change {
         let kind = self.row().ok_or("This page does not support this kind of change.")?;
         kind.check(outline, &self.target, &self.value)?;
         if let (ValueType::Replicas, Value::Number(replicas)) = (&kind.value_type, &self.value)
-            && let Some(target) = Target::parse(&self.target)
+            && let Some(target) = ConfigTarget::parse(&self.target)
             && outline.allows_more_servers
         {
             plan.add_servers(target.cluster, *replicas as usize);
@@ -288,7 +289,7 @@ impl Change {
 /// Returns the plan with which a run is repeated, with a change or without one. `world` is the one at the end
 /// of the run, and `first_tries` becomes [`Plan::first_tries`].
 pub(super) fn plan(
-    run: &Run,
+    run: &RecordedRun,
     world: &World,
     first_tries: BTreeMap<usize, usize>,
     change: Option<&Change>,

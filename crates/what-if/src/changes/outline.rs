@@ -9,12 +9,12 @@ use windtunnel_engine::world::Input;
 
 use super::regions::Regions;
 use super::{actions, faults};
-use crate::run::Run;
+use crate::run::RecordedRun;
 
 /// The facts about a run that concern more than one input.
 #[derive(Debug)]
 pub(super) struct Outline<'a> {
-    pub(super) run: &'a Run,
+    pub(super) run: &'a RecordedRun,
     /// Its inputs, with `None` for each that the world has rejected.
     pub(super) inputs: Vec<Option<&'a Input>>,
     pub(super) regions: Regions,
@@ -28,8 +28,8 @@ pub(super) struct Outline<'a> {
 
 impl<'a> Outline<'a> {
     /// Reads a run, except for the inputs at those positions for which `is_rejected` returns true.
-    pub(super) fn new(run: &'a Run, is_rejected: impl Fn(u64) -> bool) -> Self {
-        let Run { topology, inputs, .. } = run;
+    pub(super) fn new(run: &'a RecordedRun, is_rejected: impl Fn(u64) -> bool) -> Self {
+        let RecordedRun { topology, inputs, .. } = run;
         let inputs: Vec<Option<&Input>> = inputs
             .iter()
             .map(|logged| if is_rejected(logged.position) { None } else { Some(&logged.input) })

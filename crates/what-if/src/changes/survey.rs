@@ -8,7 +8,7 @@ use super::kind::{ChangeKind, Found, Visitor};
 use super::outline::Outline;
 use super::plan::Plan;
 use super::value::Value;
-use crate::run::Run;
+use crate::run::RecordedRun;
 
 /// The most things that are offered for one kind of change. Of more, the first and the last half of this
 /// number are offered: the first are those of the setup, and the last those that the user has in mind.
@@ -16,7 +16,7 @@ const MAX_OFFERS: usize = 100;
 
 /// A thing of a run that can be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Offer {
+pub struct ChangeOffer {
     /// The thing, as its kind names it.
     pub target: String,
     /// The values that it has in the run, in order.
@@ -29,7 +29,7 @@ pub struct Offer {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offers {
     /// Those that are offered.
-    pub listed: Vec<Offer>,
+    pub listed: Vec<ChangeOffer>,
     /// True if the run has too many to offer them all.
     pub has_unlisted: bool,
 }
@@ -43,7 +43,7 @@ pub struct Survey<'a> {
 
 impl<'a> Survey<'a> {
     /// Reads a run, except for the inputs that were rejected in `world`, which is at or after its end.
-    pub fn new(run: &'a Run, world: &World) -> Self {
+    pub fn new(run: &'a RecordedRun, world: &World) -> Self {
         Self::from_outline(Outline::new(run, |position| world.has_rejected(position)))
     }
 
@@ -72,7 +72,7 @@ impl<'a> Survey<'a> {
                 values != std::slice::from_ref(value) && self.check(kind, target, value).is_ok()
             });
             if !ready.is_empty() || kind.takes_text() {
-                listed.push(Offer { target: target.to_owned(), values, ready });
+                listed.push(ChangeOffer { target: target.to_owned(), values, ready });
             }
         }
         Offers { listed, has_unlisted }

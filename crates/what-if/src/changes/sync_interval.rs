@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use windtunnel_engine::kernel::Span;
 
 use super::configs::{RecordedConfig, recorded_configs};
-use super::field::Target;
-use super::kind::{ChangeKind, Label, Scope, Visitor};
+use super::field::ConfigTarget;
+use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
 use super::plan::Plan;
 use super::thing::Thing;
 use super::value::ValueType;
@@ -20,7 +20,7 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
         zero: Some("always"),
     },
     ready: &["always", "1 s", "2 min"],
-    label: Label::Text("with sync_interval {}"),
+    label: RunLabel::Text("with sync_interval {}"),
     note: "A power cut loses what a server has not flushed. Here a flush takes no time; on a real disk, \
         frequent flushes slow publishers down.",
     scope: Scope::Run { thing: Thing::Cluster, visit: visit_sync_interval },
@@ -30,7 +30,7 @@ pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
 fn visit_sync_interval(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let mut with_files = BTreeSet::new();
     for RecordedConfig { target, config, .. } in recorded_configs(plan) {
-        if let Some(Target { cluster, consumer: None, .. }) = Target::parse(target)
+        if let Some(ConfigTarget { cluster, consumer: None, .. }) = ConfigTarget::parse(target)
             && config.get("storage").is_none_or(|storage| storage != "memory")
         {
             with_files.insert(cluster.to_owned());

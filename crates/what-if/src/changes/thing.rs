@@ -3,14 +3,14 @@
 use windtunnel_engine::world::bucket::BucketKind;
 
 use super::configs::Owner;
-use super::field::{self, Target};
+use super::field::{self, ConfigTarget};
 use super::latency;
 use super::outline::Outline;
 
 /// The kind of thing that a kind of change applies to. It decides what the change's target is.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Thing {
-    /// A stream or consumer of one of these kinds. The target is a [`Target`].
+    /// A stream or consumer of one of these kinds. The target is a [`ConfigTarget`].
     Configured(&'static [Owner]),
     /// The app whose name is the target.
     App,
@@ -92,7 +92,7 @@ const fn noun_of(owner: Owner) -> &'static str {
 }
 
 fn configured_addresses(outline: &Outline<'_>, target: &str) -> Vec<String> {
-    let Some(Target { cluster, stream, consumer }) = Target::parse(target) else {
+    let Some(ConfigTarget { cluster, stream, consumer }) = ConfigTarget::parse(target) else {
         return Vec::new();
     };
     let (owner, name) = match (consumer, BucketKind::from_stream_name(stream)) {

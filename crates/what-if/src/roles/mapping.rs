@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use windtunnel_engine::kernel::ProcState;
-use windtunnel_engine::world::faults::Target;
+use windtunnel_engine::world::faults::FaultTarget;
 use windtunnel_engine::world::{ClusterId, Fault, Growth, Input, World};
 
-use super::{FaultFamily, FaultTarget, Roles, server_of};
+use super::{FaultFamily, FaultedServer, Roles, server_of};
 use crate::busy_worker;
 
 /// The servers that a what-if lets a fault hit, by their role in the fullest stream of their cluster.
@@ -55,7 +55,7 @@ impl ServerMapping {
                         is_simultaneous,
                     )?;
                 }
-                if fault.kind.target == Target::Process && roles.victims.is_empty() {
+                if fault.kind.target == FaultTarget::Process && roles.victims.is_empty() {
                     self.choose_worker(world, fault, roles);
                 }
                 Input::Fault(self.translate_fault(world, fault, roles)?)
@@ -147,7 +147,7 @@ impl ServerMapping {
         &mut self,
         world: &World,
         family: FaultFamily,
-        victim: &FaultTarget,
+        victim: &FaultedServer,
         roles: &Roles,
         is_simultaneous: bool,
     ) -> Result<(), String> {

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::faults::{PAUSE, Target};
+use windtunnel_engine::world::faults::{FaultTarget, PAUSE};
 use windtunnel_engine::world::{ClusterId, ConsumerView, Fault, Input, StreamView, World};
 
 use super::busy_worker;
@@ -40,8 +40,8 @@ impl FaultFamily {
             return Self::Paused;
         }
         match fault.kind.target {
-            Target::Process | Target::Server => Self::Down,
-            Target::Link | Target::Direction | Target::Sides => Self::Links,
+            FaultTarget::Process | FaultTarget::Server => Self::Down,
+            FaultTarget::Link | FaultTarget::Direction | FaultTarget::Sides => Self::Links,
             _ => Self::Own(fault.kind.name),
         }
     }
@@ -111,12 +111,12 @@ impl Members {
 /// A server that a fault names, with its roles in order of importance: the groups that it leads come first,
 /// and streams are ordered by their last sequence, highest first.
 #[derive(Debug, Clone)]
-struct FaultTarget {
+struct FaultedServer {
     name: String,
     roles: Vec<(Group, Role)>,
 }
 
-impl FaultTarget {
+impl FaultedServer {
     fn new(world: &World, server: ProcId, apps: &[&str]) -> Self {
         let cluster = world.cluster_of(server);
         let mut streams = world.streams();
@@ -177,7 +177,7 @@ impl FaultTarget {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Roles {
     /// Its servers, leaders first.
-    victims: Vec<FaultTarget>,
+    victims: Vec<FaultedServer>,
     /// The servers and clusters that had a fault of the same family already.
     affected: BTreeSet<String>,
     /// The apps that a partition left on the side of their server.
@@ -193,13 +193,13 @@ impl Roles {
             Input::Fault(fault) if !is_heal(fault) => fault,
             _ => return Self::default(),
         };
-        let is_partition = fault.kind.target == Target::Sides;
+        let is_partition = fault.kind.target == FaultTarget::Sides;
         let mut apps: Vec<&str> = target_names(fault).collect();
         apps.retain(|name| !is_partition && server_of(world, name).is_some());
         let servers = target_names(fault).filter_map(|name| world.process(name));
         let servers = servers.filter(|process| world.server(*process).is_some());
         let mut victims: Vec<_> =
-            servers.map(|server| FaultTarget::new(world, server, &apps)).collect();
+            servers.map(|server| FaultedServer::new(world, server, &apps)).collect();
         victims.sort_by_key(|victim| victim.leads().is_none());
         let mut active = world.faults();
         active.retain(|other| FaultFamily::from_fault(other) == FaultFamily::from_fault(fault));

@@ -11,7 +11,9 @@ use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Input, Role, Topology, World};
 use windtunnel_testing::worlds;
 
-use super::{CHANGES, Change, Configured, RemarkKind, Repeat, Repeated, Run, Script, Value, kinds};
+use super::{
+    CHANGES, Change, Configured, RecordedRun, RemarkKind, Repeat, Repeated, Script, Value, kinds,
+};
 
 mod app_faults;
 mod settings;
@@ -71,7 +73,9 @@ impl Recorder {
     fn script(&self) -> Arc<Script> {
         let topology = self.topology.clone();
         let inputs = self.inputs.clone();
-        Arc::new(Script::from_run(Run { topology, inputs, end: self.world.position() }).unwrap())
+        Arc::new(
+            Script::from_run(RecordedRun { topology, inputs, end: self.world.position() }).unwrap(),
+        )
     }
 }
 
@@ -95,10 +99,10 @@ fn leader(world: &World) -> String {
 }
 
 /// Returns the world of a run just before one of its inputs.
-fn world_before(run: &Run, input: usize) -> World {
+fn world_before(run: &RecordedRun, input: usize) -> World {
     let inputs = run.inputs[..input].to_vec();
     let end = run.inputs[input].position;
-    Script::from_run(Run { topology: run.topology.clone(), inputs, end }).unwrap().world
+    Script::from_run(RecordedRun { topology: run.topology.clone(), inputs, end }).unwrap().world
 }
 
 fn skipped(repeated: &Repeated) -> Vec<(usize, &str)> {

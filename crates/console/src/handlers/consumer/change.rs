@@ -12,13 +12,13 @@ use crate::handlers::differences::print_differences;
 use crate::handlers::settings::{consumer_questions, from_file};
 use crate::handlers::show::Detail;
 use crate::handlers::stream::{confirm, is_token};
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 
 /// The CLI's words before the server's error.
 const CREATE_FAILED: &str = "Consumer creation failed";
 
 /// `nats consumer add`
-pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn add(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let questions = consumer_questions(invocation);
     if run.has_terminal() && !questions.is_empty() {
         // Ask for the stream first: it is the first argument, and the other answers are of no use without it.
@@ -58,7 +58,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats consumer copy`
-pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn copy(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick_stream(run, invocation)?.config.name.clone();
     let source = load(run, &stream, invocation.word(1))?;
     let source = run.check("could not load source Consumer", source)?;
@@ -87,7 +87,7 @@ pub(crate) fn copy(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// `nats consumer edit`
-pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn edit(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let consumer = pick(run, invocation)?;
     let name = consumer.name.as_str();
     if !consumer.config.is_durable() {
@@ -111,7 +111,7 @@ pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// `nats consumer rm`
-pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn rm(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if !invocation.is_on("force") {
         let ConsumerInfo { stream_name: stream, name, .. } = pick(run, invocation)?;
         return confirm(run, &format!("Really delete Consumer {stream} > {name}"));
@@ -128,7 +128,7 @@ pub(crate) fn rm(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 
 /// Sends a configuration; an existing consumer of that name is updated. `context` precedes an error.
 fn create(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     context: &str,
     stream: &str,
     config: &ConsumerConfig,
@@ -166,7 +166,7 @@ fn with_name(config: &ConsumerConfig, name: &str) -> ConsumerConfig {
     }
 }
 
-fn print_info(run: &mut Run<'_>, invocation: &Invocation, info: &ConsumerInfo) {
+fn print_info(run: &mut HandlerRun<'_>, invocation: &Invocation, info: &ConsumerInfo) {
     if invocation.is_on("json") {
         run.print_all(pretty_json(info));
     } else {

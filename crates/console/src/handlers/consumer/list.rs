@@ -12,11 +12,11 @@ use crate::format::api_duration;
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream_find::is_older;
 use crate::handlers::stream_list::{Leaders, members};
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 use crate::table::{Cell, Table};
 
 /// `nats consumer ls`
-pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn ls(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick_stream(run, invocation)?.config.name.clone();
     if invocation.is_on("names") || invocation.is_on("json") {
         let names = consumer_names(run, &stream)?;
@@ -46,7 +46,7 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats consumer find`
-pub(crate) fn find(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn find(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick_stream(run, invocation)?.config.name.clone();
     let mut found = all_consumers(run, &stream)?;
     found.retain(|info| matches(info, invocation) != invocation.is_on("invert"));
@@ -84,7 +84,7 @@ fn is_pinned(info: &ConsumerInfo) -> bool {
 }
 
 /// `nats consumer report`
-pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn report(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick_stream(run, invocation)?;
     let name = &stream.config.name;
     let state = &stream.state;
@@ -136,7 +136,7 @@ pub(crate) fn report(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 }
 
 /// Returns the names of all consumers of a stream, requested page by page.
-fn consumer_names(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<String>> {
+fn consumer_names(run: &mut HandlerRun<'_>, stream: &str) -> HandlerResult<Vec<String>> {
     let mut names: Vec<String> = Vec::new();
     loop {
         let endpoint = format!("CONSUMER.NAMES.{stream}");
@@ -151,7 +151,7 @@ fn consumer_names(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<String>>
 }
 
 /// Returns the info of all consumers of a stream, requested page by page.
-fn all_consumers(run: &mut Run<'_>, stream: &str) -> HandlerResult<Vec<ConsumerInfo>> {
+fn all_consumers(run: &mut HandlerRun<'_>, stream: &str) -> HandlerResult<Vec<ConsumerInfo>> {
     let mut consumers: Vec<ConsumerInfo> = Vec::new();
     loop {
         let endpoint = format!("CONSUMER.LIST.{stream}");

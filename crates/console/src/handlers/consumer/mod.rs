@@ -11,12 +11,12 @@ use windtunnel_engine::nats::api::{ConsumerInfo, ConsumerNamesResponse, StreamIn
 
 use super::run::ApiFailure;
 use super::stream::{is_token, pick_named};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::format::quoted;
 use crate::suggest::nearest;
 
 /// Returns the info of the stream named by a line.
-fn pick_stream(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<StreamInfo> {
+fn pick_stream(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult<StreamInfo> {
     let name = invocation.word(0);
     pick_named(run, name, "could not select Stream", "could not load Stream")
 }
@@ -25,7 +25,10 @@ fn pick_stream(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Stre
 ///
 /// As the real CLI does, it first requests that info; if this fails, it lists the streams and consumers to
 /// find out what is wrong.
-pub(super) fn pick(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<ConsumerInfo> {
+pub(super) fn pick(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+) -> HandlerResult<ConsumerInfo> {
     let name = invocation.word(1);
     if let Some(stream) = invocation.arg(0)
         && !name.is_empty()
@@ -60,7 +63,7 @@ pub(super) fn pick(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<
 
 /// Requests the info of a consumer.
 pub(super) fn load(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     stream: &str,
     name: &str,
 ) -> HandlerResult<Result<ConsumerInfo, ApiFailure>> {

@@ -14,7 +14,7 @@ use crate::format::{date_time, quoted};
 use crate::handlers::cluster::{preferred_leader_body, watch_election};
 use crate::handlers::show::Detail;
 use crate::handlers::stream::confirm;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 
 /// The number of checks for a new leader, as in the CLI.
 const MAX_CHECKS: usize = 5;
@@ -22,23 +22,23 @@ const MAX_CHECKS: usize = 5;
 const DEFAULT_PAUSE: Span = Span::secs(3_600);
 
 /// `nats consumer info`
-pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn info(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     print_info(run, invocation, Detail::Full)
 }
 
 /// `nats consumer state`
-pub(crate) fn state(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn state(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     print_info(run, invocation, Detail::StateOnly)
 }
 
-fn print_info(run: &mut Run<'_>, invocation: &Invocation, detail: Detail) -> HandlerResult {
+fn print_info(run: &mut HandlerRun<'_>, invocation: &Invocation, detail: Detail) -> HandlerResult {
     let info = pick(run, invocation)?;
     run.print_json_or(&info, show::consumer(&info, detail));
     Ok(())
 }
 
 /// `nats consumer pause`
-pub(crate) fn pause(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn pause(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
     let until = match invocation.arg(2) {
         Some(text) => run.check("", parse_pause_end(text, run.now()))?,
@@ -60,7 +60,7 @@ pub(crate) fn pause(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// `nats consumer resume`
-pub(crate) fn resume(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn resume(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
     if !info.paused {
         return Err(run.fail("consumer is not paused"));
@@ -77,7 +77,7 @@ pub(crate) fn resume(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 }
 
 fn send_pause(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     stream: &str,
     name: &str,
     until: Option<&ClientTime>,
@@ -87,7 +87,7 @@ fn send_pause(
 }
 
 /// `nats consumer reset`
-pub(crate) fn reset(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn reset(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
     confirm(run, "Really reset the consumer")?;
     let body = invocation.number("sequence").map(|seq| json!({ "seq": seq }).to_string());
@@ -98,7 +98,7 @@ pub(crate) fn reset(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// `nats consumer unpin`
-pub(crate) fn unpin(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn unpin(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
     if info.config.priority_policy != PriorityPolicy::PinnedClient {
         return Err(run.fail("consumer is not a pinned priority consumer"));
@@ -127,7 +127,7 @@ pub(crate) fn unpin(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// `nats consumer cluster step-down`
-pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn step_down(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let ConsumerInfo { stream_name: stream, name, cluster, .. } = pick(run, invocation)?;
     let group = cluster.unwrap_or_default();
     if group.replicas.is_empty() {
@@ -146,7 +146,7 @@ pub(crate) fn step_down(run: &mut Run<'_>, invocation: &Invocation) -> HandlerRe
     ));
     let endpoint = format!("CONSUMER.LEADER.STEPDOWN.{stream}.{name}");
     run.api::<SuccessResponse>("", &endpoint, preferred_leader_body(invocation))?;
-    let reload = |run: &mut Run<'_>| load(run, &stream, &name);
+    let reload = |run: &mut HandlerRun<'_>| load(run, &stream, &name);
     let elected = watch_election(run, &leader, MAX_CHECKS, "Consumer", reload, |it| &it.cluster)?;
     let Some(latest_info) = elected else {
         return Err(run.fail("consumer did not elect a new leader in time"));

@@ -14,7 +14,7 @@ use crate::format::{clock, quoted};
 use crate::handlers::message::header_lines;
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
 use crate::handlers::run::describe_failure;
-use crate::handlers::{HandlerResult, Invocation, Run, Stop};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation, Stop};
 
 /// The status with which a pull expires.
 const REQUEST_TIMEOUT: u16 = 408;
@@ -23,7 +23,7 @@ const REQUEST_TIMEOUT: u16 = 408;
 const MAX_MESSAGES: i64 = 200;
 
 /// `nats consumer next`
-pub(crate) fn next(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn next(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let answer = chosen_answer(run, invocation)?;
     let stream = invocation.word(0);
     let name = invocation.word(1);
@@ -39,7 +39,7 @@ pub(crate) fn next(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// `nats consumer sub`
-pub(crate) fn sub(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn sub(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let info = pick(run, invocation)?;
     let config = &info.config;
     let should_ack =
@@ -85,7 +85,10 @@ pub(crate) fn sub(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// Returns the answer to each message, if any.
-fn chosen_answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Option<Answer>> {
+fn chosen_answer(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+) -> HandlerResult<Option<Answer>> {
     if invocation.is_on("term") {
         if invocation.is_on("ack") || invocation.is_on("nak") {
             return Err(run.fail("can not both Acknowledge and Terminate message"));
@@ -100,7 +103,7 @@ fn chosen_answer(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Op
 
 /// Pulls one message from a consumer and answers it.
 fn pull_one(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
     stream: &str,
     name: &str,
@@ -164,7 +167,7 @@ fn pull_request(stream: &str, consumer: &str, expires: Span, answer: Option<Answ
     }
 }
 
-fn print_pulled(run: &mut Run<'_>, invocation: &Invocation, message: &Message) {
+fn print_pulled(run: &mut HandlerRun<'_>, invocation: &Invocation, message: &Message) {
     if invocation.is_on("raw") {
         return run.print(message.text());
     }
@@ -178,7 +181,7 @@ fn print_pulled(run: &mut Run<'_>, invocation: &Invocation, message: &Message) {
 
 /// Prints why no message came, as the real CLI does, after a request for the consumer's info.
 fn explain_empty_pull(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     stream: &str,
     name: &str,
     why: &str,
@@ -196,7 +199,7 @@ fn explain_empty_pull(
 }
 
 /// Prints the headers of a message, indented, and returns whether it has any.
-fn print_headers(run: &mut Run<'_>, message: &Message, indent: &str) -> bool {
+fn print_headers(run: &mut HandlerRun<'_>, message: &Message, indent: &str) -> bool {
     let headers = header_lines(message.headers.as_ref());
     if headers.is_empty() {
         return false;
@@ -211,7 +214,7 @@ fn print_headers(run: &mut Run<'_>, message: &Message, indent: &str) -> bool {
 }
 
 /// Prints the line above a message: the metadata that its consumer added.
-fn print_heading(run: &mut Run<'_>, at: Time, message: &Message) {
+fn print_heading(run: &mut HandlerRun<'_>, at: Time, message: &Message) {
     let subject = &message.subject;
     run.print(match Delivery::from_message(message) {
         Some(delivery) => format!(

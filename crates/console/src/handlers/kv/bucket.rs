@@ -13,23 +13,23 @@ use crate::handlers::show::{
 };
 use crate::handlers::stream::select_bucket;
 use crate::handlers::stream_list::all_streams;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 use crate::table::Table;
 
 /// `nats kv add`
-pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn add(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     change(run, invocation, OpKind::Add, Bucket::default())
 }
 
 /// `nats kv edit`
-pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn edit(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = Bucket::from_stream_config(&status(run, invocation)?.config);
     change(run, invocation, OpKind::Edit, bucket)
 }
 
 /// Creates or changes a bucket and shows the result.
 fn change(
-    run: &mut Run<'_>,
+    run: &mut HandlerRun<'_>,
     invocation: &Invocation,
     act: OpKind,
     mut bucket: Bucket,
@@ -93,7 +93,7 @@ fn apply(bucket: &mut Bucket, invocation: &Invocation) -> Result<(), String> {
 }
 
 /// `nats kv info`
-pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn info(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if invocation.arg(0).is_none() {
         select_bucket(run, "KV_")?;
         let stop = run.fail("cannot prompt for user input without a terminal");
@@ -163,7 +163,7 @@ fn add_origin(block: &mut Columns, name: &str, info: &SourceInfo) {
 }
 
 /// `nats kv compact`
-pub(crate) fn compact(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn compact(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     run.confirm("", &format!("Purge the history of deleted keys in {}", invocation.word(0)))?;
     if let KvResult::Purged(keys) = execute(run, op(OpKind::PurgeDeletes, invocation))? {
         let result = match keys {
@@ -177,7 +177,7 @@ pub(crate) fn compact(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
 }
 
 /// `nats kv ls`: the buckets, or the keys of one.
-pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn ls(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if invocation.arg(0).is_some() {
         return super::read::keys(run, invocation);
     }

@@ -6,10 +6,15 @@ use windtunnel_engine::kernel::Span;
 use super::read::{print_history, shortened, value};
 use super::{entries, execute, key_op, op};
 use crate::echo::LineBuilder;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 
 /// Stores the value in a line of this command; if there is none, the real CLI reads it from its input.
-fn store(run: &mut Run<'_>, invocation: &Invocation, command: &str, op: Op) -> HandlerResult {
+fn store(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+    command: &str,
+    op: Op,
+) -> HandlerResult {
     let Some(value) = invocation.arg(2) else {
         let stop = run.fail("there is no input to read a value from");
         let line = LineBuilder::new(command).arg(&op.bucket).arg(&op.key).arg("VALUE").build();
@@ -35,24 +40,24 @@ fn target_text(invocation: &Invocation) -> String {
 }
 
 /// `nats kv put`
-pub(crate) fn put(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn put(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     store(run, invocation, "nats kv put", key_op(OpKind::Put, invocation))
 }
 
 /// `nats kv create`
-pub(crate) fn create(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn create(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let create = Op { ttl: ttl(invocation), ..key_op(OpKind::Create, invocation) };
     store(run, invocation, "nats kv create", create)
 }
 
 /// `nats kv update`
-pub(crate) fn update(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn update(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let revision = invocation.word(3).parse().unwrap_or(0);
     store(run, invocation, "nats kv update", key_op(OpKind::Update, invocation).revision(revision))
 }
 
 /// `nats kv del`: deletes a key, or the bucket if no key is given.
-pub(crate) fn del(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn del(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     run.confirm("", &format!("Delete {}", target_text(invocation)))?;
     let bucket = invocation.word(0);
     match invocation.arg(1) {
@@ -71,7 +76,7 @@ pub(crate) fn del(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats kv purge`
-pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn purge(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     run.confirm("", &format!("Purge {}", target_text(invocation)))?;
     execute(run, Op { ttl: ttl(invocation), ..key_op(OpKind::Purge, invocation) })?;
     let bucket = invocation.word(0);
@@ -83,7 +88,7 @@ pub(crate) fn purge(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// `nats kv revert`: writes the value of an old revision again, unless the key has changed meanwhile.
-pub(crate) fn revert(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn revert(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let history = entries(run, key_op(OpKind::History, invocation))?;
     let [_, .., last] = history else {
         return Err(run.fail("cannot revert key in a bucket where history=1"));

@@ -11,7 +11,7 @@ use windtunnel_text::capitalized;
 
 use super::run::describe_failure;
 use super::show::date;
-use super::{HandlerResult, Invocation, Run, Stop};
+use super::{HandlerResult, HandlerRun, Invocation, Stop};
 use crate::echo::LineBuilder;
 
 /// Returns an operation on the bucket named by a line's first argument.
@@ -25,7 +25,7 @@ fn key_op(act: OpKind, invocation: &Invocation) -> Op {
 }
 
 /// Runs an operation. Errors have the same text as in Go's client.
-fn execute<'a>(run: &mut Run<'a>, op: Op) -> HandlerResult<&'a KvResult> {
+fn execute<'a>(run: &mut HandlerRun<'a>, op: Op) -> HandlerResult<&'a KvResult> {
     let act = op.act;
     let dialect = run.dialect();
     let bucket = op.bucket.clone();
@@ -36,7 +36,12 @@ fn execute<'a>(run: &mut Run<'a>, op: Op) -> HandlerResult<&'a KvResult> {
 }
 
 /// Prints why an operation failed, and a hint if there is one.
-fn print_failure(run: &mut Run<'_>, act: OpKind, bucket: &str, outcome: &CallOutcome) -> Stop {
+fn print_failure(
+    run: &mut HandlerRun<'_>,
+    act: OpKind,
+    bucket: &str,
+    outcome: &CallOutcome,
+) -> Stop {
     let stop = run.fail(match outcome {
         CallOutcome::Kv(Err(KvError::Api(error)))
             if act == OpKind::Add && error.err_code == ApiError::STREAM_NAME_EXISTS.err_code =>
@@ -96,7 +101,7 @@ fn error_text(act: OpKind, outcome: &CallOutcome) -> String {
 }
 
 /// Returns the entries that an operation returns.
-fn entries<'a>(run: &mut Run<'a>, op: Op) -> HandlerResult<&'a [KvEntry]> {
+fn entries<'a>(run: &mut HandlerRun<'a>, op: Op) -> HandlerResult<&'a [KvEntry]> {
     match execute(run, op)? {
         KvResult::Entries(entries) => Ok(entries),
         _ => Ok(&[]),
@@ -104,7 +109,7 @@ fn entries<'a>(run: &mut Run<'a>, op: Op) -> HandlerResult<&'a [KvEntry]> {
 }
 
 /// Returns the info of the bucket's stream.
-fn status<'a>(run: &mut Run<'a>, invocation: &Invocation) -> HandlerResult<&'a StreamInfo> {
+fn status<'a>(run: &mut HandlerRun<'a>, invocation: &Invocation) -> HandlerResult<&'a StreamInfo> {
     match execute(run, op(OpKind::Status, invocation))? {
         KvResult::Bucket(info) => Ok(info),
         _ => Err(run.fail("nats: unexpected answer")),

@@ -8,7 +8,7 @@ use windtunnel_text::comma;
 
 use super::{created, entries, execute, key_op, op, print_failure};
 use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered_messages};
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 use crate::table::Table;
 use crate::width::{head, tail};
 
@@ -16,7 +16,7 @@ use crate::width::{head, tail};
 const MAX_SHOWN_BYTES: usize = 120;
 
 /// `nats kv get`
-pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn get(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let revision = invocation.unsigned("revision");
     let KvResult::Entry(entry) = execute(run, Op { revision, ..key_op(OpKind::Get, invocation) })?
     else {
@@ -63,14 +63,18 @@ pub(super) fn value(entry: &KvEntry) -> String {
 }
 
 /// `nats kv history`
-pub(crate) fn history(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn history(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let entries = entries(run, key_op(OpKind::History, invocation))?;
     print_history(run, invocation, entries);
     Ok(())
 }
 
 /// Prints the table of a key's history.
-pub(super) fn print_history(run: &mut Run<'_>, invocation: &Invocation, entries: &[KvEntry]) {
+pub(super) fn print_history(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+    entries: &[KvEntry],
+) {
     let bucket = invocation.word(0);
     let key = invocation.word(1);
     let title = format!("History for {bucket} > {key}");
@@ -98,7 +102,7 @@ pub(super) fn shortened(text: &str) -> String {
 }
 
 /// `nats kv watch`
-pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn watch(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let revision = invocation.unsigned("revision");
     if invocation.is_on("history") && invocation.is_on("updates") {
@@ -133,7 +137,7 @@ pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult
 }
 
 /// `nats kv ls BUCKET`: lists the keys.
-pub(in super::super) fn keys(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(in super::super) fn keys(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let patterns: Vec<String> = invocation.arg(1).map(str::to_owned).into_iter().collect();
     let bucket = invocation.word(0);
     let shows_values = invocation.is_on("display-value");

@@ -11,10 +11,10 @@ use windtunnel_engine::nats::api::{
 use super::{execute, print_failure, show, try_execute};
 use crate::handlers::kv::name_in_use_error;
 use crate::handlers::stream::confirm;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 
 /// `nats object add`
-pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn add(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let config = BucketConfig {
         description: invocation.text("description").unwrap_or_default().to_owned(),
@@ -39,7 +39,7 @@ pub(crate) fn add(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats object edit`
-pub(crate) fn edit(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn edit(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let ObjectResult::Bucket(info) = execute(run, Op::object(OpKind::Status, bucket, ""))? else {
         return Ok(());
@@ -83,7 +83,7 @@ fn apply_flags(config: &mut StreamConfig, invocation: &Invocation) {
 }
 
 /// `nats object seal`
-pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn seal(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     confirm(run, &format!("Really seal Bucket {bucket} permanently"))?;
     execute(run, Op::object(OpKind::Seal, bucket, ""))?;
@@ -92,20 +92,20 @@ pub(crate) fn seal(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// Requests the current state of a bucket and shows it.
-pub(super) fn print_bucket(run: &mut Run<'_>, bucket: &str) -> HandlerResult {
+pub(super) fn print_bucket(run: &mut HandlerRun<'_>, bucket: &str) -> HandlerResult {
     let lines = describe(run, bucket)?;
     run.print_all(lines);
     Ok(())
 }
 
 /// Shows a bucket after a change.
-fn print_report(run: &mut Run<'_>, bucket: &str) -> HandlerResult {
+fn print_report(run: &mut HandlerRun<'_>, bucket: &str) -> HandlerResult {
     let lines = describe(run, bucket)?;
     run.print_report(lines);
     Ok(())
 }
 
-fn describe(run: &mut Run<'_>, bucket: &str) -> HandlerResult<Vec<String>> {
+fn describe(run: &mut HandlerRun<'_>, bucket: &str) -> HandlerResult<Vec<String>> {
     match execute(run, Op::object(OpKind::Status, bucket, ""))? {
         ObjectResult::Bucket(info) => Ok(show::bucket(bucket, &info)),
         _ => Ok(Vec::new()),

@@ -4,16 +4,16 @@ use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::object::{Link, ObjectMeta, ObjectResult, Op, OpKind};
 
 use super::{content, execute, show};
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 
 /// `nats object meta`
-pub(crate) fn meta(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn meta(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     content::check_metadata(run, invocation)?;
     update(run, invocation, content::meta(invocation))
 }
 
 /// `nats object rename`: keeps the description, headers and metadata.
-pub(crate) fn rename(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn rename(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let name = invocation.word(1);
     let ObjectResult::Info(info, _) = execute(run, Op::object(OpKind::Info, bucket, name))? else {
@@ -29,13 +29,17 @@ pub(crate) fn rename(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
     update(run, invocation, new_meta)
 }
 
-fn update(run: &mut Run<'_>, invocation: &Invocation, new_meta: ObjectMeta) -> HandlerResult {
+fn update(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+    new_meta: ObjectMeta,
+) -> HandlerResult {
     let op = Op::object(OpKind::Update, invocation.word(0), invocation.word(1));
     execute_and_show(run, Op { meta: Some(new_meta.into()), ..op })
 }
 
 /// `nats object link`
-pub(crate) fn link(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn link(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if run.dialect() == Dialect::Python {
         return Err(run.fail("nats-py cannot create links; the Go client and the console can"));
     }
@@ -45,7 +49,7 @@ pub(crate) fn link(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// Runs an operation that changes an object, and shows the result.
-fn execute_and_show(run: &mut Run<'_>, op: Op) -> HandlerResult {
+fn execute_and_show(run: &mut HandlerRun<'_>, op: Op) -> HandlerResult {
     if let ObjectResult::Stored(info) = execute(run, op)? {
         run.print_all(show::object(&info, run.now()));
         if let Some(link) = info.link() {

@@ -7,11 +7,11 @@ use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::object::{Content, MAX_SIZE, ObjectMeta};
 
 use crate::format::quoted;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 use crate::question::Question;
 
 /// Returns the content that a line names.
-pub(super) fn content(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult<Content> {
+pub(super) fn content(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult<Content> {
     if let Some(text) = invocation.text("text") {
         return Ok(Content::Text(text.into()));
     }
@@ -40,7 +40,7 @@ pub(super) fn content(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResu
 }
 
 /// Refuses `--metadata` where the client library would drop it.
-pub(super) fn check_metadata(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(super) fn check_metadata(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     if run.dialect() == Dialect::Python && !invocation.values("metadata").is_empty() {
         return Err(run.fail(
             "this app uses nats-py, which does not support metadata; use -H, or run the command \

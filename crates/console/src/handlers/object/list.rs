@@ -12,11 +12,11 @@ use crate::handlers::received::{NumberedMessage, end_with_subscription, numbered
 use crate::handlers::show::{ago, date};
 use crate::handlers::stream::select_bucket;
 use crate::handlers::stream_list::all_streams;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 use crate::table::Table;
 
 /// `nats object info`
-pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn info(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let Some(object) = invocation.arg(1) else {
         if bucket.is_empty() {
@@ -39,7 +39,7 @@ pub(crate) fn info(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult 
 }
 
 /// `nats object ls`
-pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn ls(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let Some(bucket) = invocation.arg(0) else { return list_buckets(run, invocation) };
     let list = Op { ignore_deletes: true, ..Op::object(OpKind::List, bucket, "") };
     let found = match try_execute(run, list)? {
@@ -64,7 +64,7 @@ pub(crate) fn ls(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
     Ok(())
 }
 
-fn list_buckets(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+fn list_buckets(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let mut found = all_streams(run, "")?;
     found.retain(|info| name::bucket_of(&info.config.name).is_some());
     if found.is_empty() {
@@ -93,7 +93,7 @@ fn list_buckets(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats object watch`
-pub(crate) fn watch(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn watch(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let dialect = run.dialect();
     let watch = Op { history: true, dialect, ..Op::object(OpKind::Watch, bucket, "") };

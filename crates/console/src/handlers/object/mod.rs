@@ -11,10 +11,13 @@ use windtunnel_engine::client::object::{ObjectError, ObjectResult, Op, hex};
 use windtunnel_engine::client::{Call, CallOutcome};
 
 use super::run::describe_failure;
-use super::{HandlerResult, Run, Stop};
+use super::{HandlerResult, HandlerRun, Stop};
 
 /// Runs an operation and returns its result; the inner error is one of the store.
-fn try_execute(run: &mut Run<'_>, op: Op) -> HandlerResult<Result<ObjectResult, ObjectError>> {
+fn try_execute(
+    run: &mut HandlerRun<'_>,
+    op: Op,
+) -> HandlerResult<Result<ObjectResult, ObjectError>> {
     let op = Op { dialect: run.dialect(), ..op };
     match run.await_op(Call::Object(op.into()))? {
         CallOutcome::Object(result) => Ok(result.clone()),
@@ -23,13 +26,13 @@ fn try_execute(run: &mut Run<'_>, op: Op) -> HandlerResult<Result<ObjectResult, 
 }
 
 /// Runs an operation and returns its result; an error ends the handler.
-fn execute(run: &mut Run<'_>, op: Op) -> HandlerResult<ObjectResult> {
+fn execute(run: &mut HandlerRun<'_>, op: Op) -> HandlerResult<ObjectResult> {
     let result = try_execute(run, op)?;
     result.map_err(|why| print_failure(run, &why))
 }
 
 /// Prints why an operation failed.
-fn print_failure(run: &mut Run<'_>, why: &ObjectError) -> Stop {
+fn print_failure(run: &mut HandlerRun<'_>, why: &ObjectError) -> Stop {
     let stop = run.fail(why);
     match why {
         ObjectError::DigestMismatch { expected, found } => {

@@ -8,10 +8,10 @@ use super::content::{content, meta};
 use super::{execute, print_failure, show, try_execute};
 use crate::format::{duration, ibytes};
 use crate::handlers::stream::confirm;
-use crate::handlers::{HandlerResult, Invocation, Run};
+use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 
 /// `nats object put`
-pub(crate) fn put(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn put(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let file = invocation.arg(1);
     let Some(name) = invocation.text("name").or(file) else {
@@ -68,7 +68,7 @@ fn clean_path(path: &str) -> String {
 }
 
 /// `nats object get`
-pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn get(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let name = invocation.word(1);
     let began = run.now();
@@ -91,7 +91,7 @@ pub(crate) fn get(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
 }
 
 /// `nats object del`
-pub(crate) fn del(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn del(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let Some(name) = invocation.arg(1) else {
         execute(run, Op::object(OpKind::Status, bucket, ""))?;

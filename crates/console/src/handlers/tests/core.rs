@@ -85,7 +85,7 @@ fn subscriptions_print_received_messages() {
     let output = |text: &str| {
         let Ok(Parsed::Run(invocation)) = parse(text) else { panic!("{text}") };
         let views = [view.clone()];
-        let mut handler = Run::new(&invocation, &views, Time::ZERO);
+        let mut handler = HandlerRun::new(&invocation, &views, Time::ZERO);
         assert!(matches!(handler.execute(), Err(Stop::Waiting)));
         handler.into_lines().into_iter().map(|line| line.text).collect::<Vec<_>>().join("\n")
     };

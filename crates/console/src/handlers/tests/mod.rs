@@ -33,7 +33,7 @@ fn drive(text: &str, outcomes: &[CallOutcome]) -> (Vec<Call>, String) {
                 reply_times: &[],
             })
             .collect();
-        let mut handler = Run::new(&invocation, &views, Time::ZERO);
+        let mut handler = HandlerRun::new(&invocation, &views, Time::ZERO);
         match handler.execute() {
             Err(Stop::Issue(call, at)) if calls.len() < outcomes.len() => {
                 calls.push(*call);

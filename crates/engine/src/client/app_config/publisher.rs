@@ -74,8 +74,12 @@ impl Publisher {
     /// Returns the subjects of an application's first messages, with the placeholders filled in.
     pub fn first_subjects(&self, name: &str, messages: u64) -> impl Iterator<Item = String> {
         (1..=messages).filter_map(move |count| {
-            template::fill(&self.subject, &template::Values { count, name }, &mut Rng::new(count))
-                .ok()
+            template::fill(
+                &self.subject,
+                &template::PlaceholderValues { count, name },
+                &mut Rng::new(count),
+            )
+            .ok()
         })
     }
 

@@ -12,7 +12,7 @@ const NANOS_PER_SECOND: u64 = Span::secs(1).as_nanos();
 const MAX_READ_PERCENT: u32 = 1_000;
 
 /// A value that can be written as text and read again.
-pub(super) trait Value: Sized {
+pub(super) trait TextValue: Sized {
     fn write(&self) -> String;
     /// # Errors
     /// The text says what would be right.
@@ -20,12 +20,12 @@ pub(super) trait Value: Sized {
 }
 
 /// Sets a field to the value in a text.
-pub(super) fn set<T: Value>(field: &mut T, text: &str) -> Result<(), String> {
+pub(super) fn set<T: TextValue>(field: &mut T, text: &str) -> Result<(), String> {
     *field = T::read(text)?;
     Ok(())
 }
 
-impl Value for bool {
+impl TextValue for bool {
     fn write(&self) -> String {
         if *self { "on" } else { "off" }.to_owned()
     }
@@ -39,7 +39,7 @@ impl Value for bool {
     }
 }
 
-impl Value for String {
+impl TextValue for String {
     fn write(&self) -> String {
         self.clone()
     }
@@ -49,7 +49,7 @@ impl Value for String {
     }
 }
 
-impl Value for u32 {
+impl TextValue for u32 {
     fn write(&self) -> String {
         self.to_string()
     }
@@ -59,7 +59,7 @@ impl Value for u32 {
     }
 }
 
-impl Value for u64 {
+impl TextValue for u64 {
     fn write(&self) -> String {
         self.to_string()
     }
@@ -69,7 +69,7 @@ impl Value for u64 {
     }
 }
 
-impl Value for Span {
+impl TextValue for Span {
     fn write(&self) -> String {
         // Whole seconds from one minute to below ten are written as seconds: `60s` is easier to compare with
         // `30s` than `1m0s`.
@@ -88,7 +88,7 @@ impl Value for Span {
 }
 
 /// A missing value is written as `none`.
-impl<T: Value> Value for Option<T> {
+impl<T: TextValue> TextValue for Option<T> {
     fn write(&self) -> String {
         self.as_ref().map_or_else(|| "none".to_owned(), T::write)
     }
@@ -101,7 +101,7 @@ impl<T: Value> Value for Option<T> {
     }
 }
 
-impl<T: Value> Value for Vec<T> {
+impl<T: TextValue> TextValue for Vec<T> {
     fn write(&self) -> String {
         self.iter().map(T::write).collect::<Vec<_>>().join(",")
     }
@@ -112,7 +112,7 @@ impl<T: Value> Value for Vec<T> {
     }
 }
 
-impl Value for Ratio {
+impl TextValue for Ratio {
     fn write(&self) -> String {
         let n = u64::from(self.numerator);
         let of = u64::from(self.denominator);
@@ -156,7 +156,7 @@ impl Value for Ratio {
     }
 }
 
-impl Value for WorkerMode {
+impl TextValue for WorkerMode {
     fn write(&self) -> String {
         self.to_string()
     }
@@ -166,7 +166,7 @@ impl Value for WorkerMode {
     }
 }
 
-impl Value for Deliver {
+impl TextValue for Deliver {
     fn write(&self) -> String {
         match self {
             Self::Sequence(seq) => seq.to_string(),
@@ -195,7 +195,7 @@ mod tests {
 
     #[test]
     fn values_are_read_as_they_are_written() {
-        fn assert_round_trip<T: Value + PartialEq + std::fmt::Debug>(text: &str, value: T) {
+        fn assert_round_trip<T: TextValue + PartialEq + std::fmt::Debug>(text: &str, value: T) {
             assert_eq!(T::read(text), Ok(value), "{text}");
             assert_eq!(T::read(text).expect("readable").write(), text);
         }

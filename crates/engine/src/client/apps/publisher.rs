@@ -175,7 +175,7 @@ impl RunningPublisher<'_> {
 impl Publisher {
     /// Returns the message with this number.
     fn message(&self, name: &str, count: u64, cx: &mut Context<'_>) -> Option<Draft> {
-        let values = template::Values { count, name };
+        let values = template::PlaceholderValues { count, name };
         let subject = template::fill(&self.subject, &values, cx.rng()).ok()?;
         let mut text = template::fill(&self.text, &values, cx.rng()).ok()?;
         let missing = (self.size as usize).saturating_sub(text.len());

@@ -145,7 +145,7 @@ pub(super) struct Composite {
 
 /// An ended step that the script of its call has not handled yet.
 #[derive(Debug, Clone)]
-pub(super) struct Part {
+pub(super) struct EndedStep {
     /// The call.
     pub(super) parent: OpId,
     /// The outcome of the step; `None` to start the script.
@@ -161,7 +161,7 @@ impl Client {
                 record.call.bucket_stream().and_then(|stream| self.buckets.get(&stream).copied());
             let composite = Composite { id, known, ..Composite::default() };
             record.states.composite = Some(Box::new(composite));
-            self.parts.push_back((cx.cause(), Part { parent: op, outcome: None }));
+            self.parts.push_back((cx.cause(), EndedStep { parent: op, outcome: None }));
         }
     }
 
@@ -182,7 +182,7 @@ impl Client {
     }
 
     /// Continues the script of a call.
-    fn continue_script(&mut self, cx: &mut Context<'_>, part: Part) {
+    fn continue_script(&mut self, cx: &mut Context<'_>, part: EndedStep) {
         let now = cx.now();
         let Some(record) = self.ops.get_mut(&part.parent) else { return };
         let call = Arc::clone(&record.call);

@@ -18,7 +18,7 @@ use crate::nats::api::{ApiError, ServerTime, StreamInfo, to_json_text};
 use super::{Script, StepResult, Stop, object_transfer as transfer};
 
 /// The result of a part of a script. Its errors are values, so that the caller can continue.
-pub(super) type Part<T> = StepResult<Result<T, ObjectError>>;
+pub(super) type PartResult<T> = StepResult<Result<T, ObjectError>>;
 
 /// Returns the body of a request with one field.
 fn body(op: &Op, field: &str, value: &str) -> String {
@@ -114,7 +114,11 @@ fn seal(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
 }
 
 /// Returns the meta of an object, even of a deleted one, and the time at which it was stored.
-pub(super) fn any_meta(op: &Op, script: &mut Script<'_>, object: &str) -> Part<(ObjectInfo, Time)> {
+pub(super) fn any_meta(
+    op: &Op,
+    script: &mut Script<'_>,
+    object: &str,
+) -> PartResult<(ObjectInfo, Time)> {
     let found = last_message(op, script, &op.bucket, &name::meta(&op.bucket, object))?;
     Ok(found.and_then(|(payload, at)| {
         let info = ObjectInfo::read(&payload, op.dialect).map_err(|_| ObjectError::BadMeta)?;
@@ -123,7 +127,11 @@ pub(super) fn any_meta(op: &Op, script: &mut Script<'_>, object: &str) -> Part<(
 }
 
 /// Returns the meta of an object that is not deleted, and the time at which it was stored.
-pub(super) fn meta(op: &Op, script: &mut Script<'_>, object: &str) -> Part<(ObjectInfo, Time)> {
+pub(super) fn meta(
+    op: &Op,
+    script: &mut Script<'_>,
+    object: &str,
+) -> PartResult<(ObjectInfo, Time)> {
     Ok(match any_meta(op, script, object)? {
         Ok((info, _)) if info.deleted => Err(ObjectError::NotFound),
         found => found,
@@ -136,7 +144,7 @@ fn last_message(
     script: &mut Script<'_>,
     bucket: &str,
     subject: &str,
-) -> Part<(Vec<u8>, Time)> {
+) -> PartResult<(Vec<u8>, Time)> {
     let stream = name::stream(bucket);
     if op.dialect == Dialect::Go && !subject.ends_with('>') {
         let response = script.api(&format!("DIRECT.GET.{stream}.{subject}"), String::new())?;
@@ -195,7 +203,7 @@ pub(super) fn ordered(
 }
 
 /// Publishes a meta, which replaces the previous one.
-fn publish_meta(op: &Op, script: &mut Script<'_>, info: &ObjectInfo) -> Part<()> {
+fn publish_meta(op: &Op, script: &mut Script<'_>, info: &ObjectInfo) -> PartResult<()> {
     let acked = script.publish(meta_message(op, info))?;
     Ok(acked.error.map_or(Ok(()), |error| Err(ObjectError::Refused(error))))
 }
@@ -211,7 +219,7 @@ pub(super) fn meta_message(op: &Op, info: &ObjectInfo) -> Draft {
 }
 
 /// Removes all messages of a subject.
-pub(super) fn purge(op: &Op, script: &mut Script<'_>, subject: &str) -> Part<()> {
+pub(super) fn purge(op: &Op, script: &mut Script<'_>, subject: &str) -> PartResult<()> {
     let endpoint = format!("STREAM.PURGE.{}", name::stream(&op.bucket));
     let body = body(op, "filter", subject);
     Ok(answer::<Value>(script.api(&endpoint, body)?).map(|_| ()))

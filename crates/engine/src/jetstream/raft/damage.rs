@@ -5,7 +5,7 @@
 //! not output a second time.
 
 use super::Raft;
-use super::log::{Log, Position};
+use super::log::{Log, LogPosition};
 use super::message::LogEntry;
 
 impl<E> Log<E> {
@@ -36,7 +36,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         let applied = self.volatile.applied;
         let term = self.disk.log.term_at(applied).unwrap_or(0);
         self.disk.log.applied_before_cut =
-            self.disk.log.applied_before_cut.max(Position { term, index: applied });
+            self.disk.log.applied_before_cut.max(LogPosition { term, index: applied });
         self.drop_from(index, &mut Vec::new());
         Some((index, dropped))
     }
@@ -49,7 +49,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Goes back to an earlier state of the owner, in which only the entries up to `index` are applied. Call
     /// [`Raft::restart`] afterwards.
     pub(crate) fn roll_back_to(&mut self, index: u64) {
-        self.disk.log.applied_before_cut = Position::default();
+        self.disk.log.applied_before_cut = LogPosition::default();
         self.volatile.applied = self.volatile.applied.min(index);
         self.volatile.commit = self.volatile.applied;
     }

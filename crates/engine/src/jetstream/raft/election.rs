@@ -6,7 +6,7 @@
 
 use crate::kernel::Time;
 
-use super::log::Position;
+use super::log::LogPosition;
 use super::member::{Envelope, Leader, Raft, RoleState, Vote};
 use super::progress::quorum;
 use super::replication::NotLeader;
@@ -65,7 +65,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     pub(super) fn on_vote_request(
         &mut self,
         received: Envelope,
-        candidate_last: Position,
+        candidate_last: LogPosition,
         out: &mut Vec<Output<E, S>>,
     ) {
         let Envelope { now, from, term } = received;

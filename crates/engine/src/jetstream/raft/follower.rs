@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::log::{Log, Position};
+use super::log::{Log, LogPosition};
 use super::member::{Envelope, Raft, RoleState};
 use super::message::LogEntry;
 use super::{Message, Output, PeerId};
@@ -36,7 +36,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         &mut self,
         received: Envelope,
         commit: u64,
-        prev: Position,
+        prev: LogPosition,
         entries: &[Arc<LogEntry<E>>],
         out: &mut Vec<Output<E, S>>,
     ) {
@@ -95,7 +95,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     pub(super) fn on_install_snapshot(
         &mut self,
         received: Envelope,
-        last: Position,
+        last: LogPosition,
         peers: &Arc<[PeerId]>,
         snapshot: S,
         out: &mut Vec<Output<E, S>>,
@@ -119,7 +119,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
                 self.adopt_peers(peers, out);
             }
         }
-        self.disk.log.applied_before_cut = Position::default();
+        self.disk.log.applied_before_cut = LogPosition::default();
         self.disk.snapshot = Some(snapshot.clone());
         self.volatile.commit = last.index;
         self.volatile.applied = last.index;
@@ -145,7 +145,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             self.disk.log.truncate_after(index - 1);
         } else {
             // Even the snapshot is from another history.
-            self.disk.log = Log::starting_at(Position::default());
+            self.disk.log = Log::starting_at(LogPosition::default());
             self.disk.snapshot = None;
         }
         self.restore_peers(index, out);

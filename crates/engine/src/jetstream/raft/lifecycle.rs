@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::kernel::{Rng, Span, Time};
 
-use super::log::{Log, Position};
+use super::log::{Log, LogPosition};
 use super::member::{Persistent, Raft, RoleState, Volatile};
 use super::progress::Progress;
 use super::{ElectionBias, Output, PeerId, Timing};
@@ -39,7 +39,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             removed: Arc::default(),
             term: 0,
             voted_for: None,
-            log: Log::starting_at(Position::default()),
+            log: Log::starting_at(LogPosition::default()),
             snapshot: None,
             lost_log: false,
         };
@@ -50,7 +50,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Puts `state` before the beginning of the log of this brand-new member. All initial members of its
     /// group do this; later ones get the state from the others.
     pub(crate) fn begin_after(&mut self, state: S) {
-        self.disk.log = Log::starting_at(Position { term: 0, index: 1 });
+        self.disk.log = Log::starting_at(LogPosition { term: 0, index: 1 });
         self.disk.snapshot = Some(state);
         self.volatile.commit = 1;
         self.volatile.applied = 1;
@@ -103,7 +103,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
     /// Restarts the member without its log, which was in memory. Term and vote are in a file of their own and
     /// still there.
     pub(crate) fn lose_log(&mut self, now: Time) {
-        self.disk.log = Log::starting_at(Position::default());
+        self.disk.log = Log::starting_at(LogPosition::default());
         self.disk.snapshot = None;
         self.disk.lost_log = true;
         let delay = election_delay(&self.timing, &mut self.rng);

@@ -12,7 +12,7 @@ const CHUNK_LEN: usize = 64;
 
 /// A position in a log. Positions are ordered like logs in Raft: by term, then by index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub(super) struct Position {
+pub(super) struct LogPosition {
     /// The term of the entry at `index`.
     pub term: u64,
     pub index: u64,
@@ -25,30 +25,30 @@ type Chunk<E> = Arc<Vec<Arc<LogEntry<E>>>>;
 #[derive(Debug, Clone)]
 pub(super) struct Log<E> {
     /// The last entry that was removed from the beginning; all zero if there never was one.
-    start: Position,
+    start: LogPosition,
     /// The last entry, or the starting point. Stored because it is read very often.
-    end: Position,
+    end: LogPosition,
     /// The index of an entry that cannot be read from disk.
     pub(super) damaged: Option<u64>,
     /// The last entry that was applied before the log was cut short at a damaged one.
-    pub(super) applied_before_cut: Position,
+    pub(super) applied_before_cut: LogPosition,
     chunks: Arc<Vec<Chunk<E>>>,
 }
 
 impl<E> Log<E> {
     /// Returns a log without entries that continues after `start`.
-    pub(super) fn starting_at(start: Position) -> Self {
-        let applied_before_cut = Position::default();
+    pub(super) fn starting_at(start: LogPosition) -> Self {
+        let applied_before_cut = LogPosition::default();
         Self { start, end: start, damaged: None, applied_before_cut, chunks: Arc::default() }
     }
 
     /// Returns the last entry that was removed from the beginning.
-    pub(super) const fn start(&self) -> Position {
+    pub(super) const fn start(&self) -> LogPosition {
         self.start
     }
 
     /// Returns the end of the log: its last entry, or its starting point.
-    pub(super) const fn last(&self) -> Position {
+    pub(super) const fn last(&self) -> LogPosition {
         self.end
     }
 
@@ -93,7 +93,7 @@ impl<E> Log<E> {
             self.last().index + 1,
             "a log has no gaps (Raft, section 5.3)"
         );
-        self.end = Position { term: entry.term, index: entry.index };
+        self.end = LogPosition { term: entry.term, index: entry.index };
         let chunks = Arc::make_mut(&mut self.chunks);
         match chunks.last_mut() {
             Some(chunk) if chunk.len() < CHUNK_LEN => Arc::make_mut(chunk).push(entry),
@@ -116,7 +116,8 @@ impl<E> Log<E> {
             }
         }
         let last = self.chunks.last().and_then(|chunk| chunk.last());
-        let position = |entry: &Arc<LogEntry<E>>| Position { term: entry.term, index: entry.index };
+        let position =
+            |entry: &Arc<LogEntry<E>>| LogPosition { term: entry.term, index: entry.index };
         self.end = last.map_or(self.start, position);
     }
 
@@ -124,7 +125,7 @@ impl<E> Log<E> {
     /// is no such entry.
     pub(super) fn compact(&mut self, index: u64) {
         let Some(term) = self.term_at(index) else { return };
-        self.start = Position { term, index };
+        self.start = LogPosition { term, index };
         self.end = self.end.max(self.start);
         let chunks = Arc::make_mut(&mut self.chunks);
         let removed_count =
@@ -159,8 +160,9 @@ mod tests {
     }
 
     fn log_of(indexes: std::ops::RangeInclusive<u64>) -> Log<u64> {
-        let start = Position { term: 1, index: indexes.start() - 1 };
-        let mut log = Log::starting_at(if start.index == 0 { Position::default() } else { start });
+        let start = LogPosition { term: 1, index: indexes.start() - 1 };
+        let mut log =
+            Log::starting_at(if start.index == 0 { LogPosition::default() } else { start });
         for index in indexes {
             log.push(entry(index, 1 + index / 100));
         }
@@ -179,7 +181,7 @@ mod tests {
         }
         assert_eq!((log.get(0), log.get(201)), (None, None));
         assert_eq!((log.term_at(0), log.term_at(150), log.term_at(201)), (Some(0), Some(2), None));
-        assert_eq!(log.last(), Position { term: 3, index: 200 });
+        assert_eq!(log.last(), LogPosition { term: 3, index: 200 });
     }
 
     #[test]
@@ -194,7 +196,7 @@ mod tests {
             assert_eq!(indexes(&log), (cut + 1..=200).collect::<Vec<_>>());
             assert_eq!((log.first_index(), log.last().index), (cut + 1, 200));
             log.push(entry(201, 3));
-            assert_eq!(log.last(), Position { term: 3, index: 201 });
+            assert_eq!(log.last(), LogPosition { term: 3, index: 201 });
         }
     }
 
@@ -204,7 +206,7 @@ mod tests {
         log.compact(120);
         assert_eq!((log.term_at(119), log.term_at(120)), (None, Some(2)));
         log.truncate_after(3);
-        assert_eq!(log.last(), Position { term: 2, index: 120 });
+        assert_eq!(log.last(), LogPosition { term: 2, index: 120 });
         log.compact(999);
         assert_eq!(log.start().index, 120);
     }

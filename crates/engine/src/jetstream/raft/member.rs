@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::kernel::{Rng, Time};
 
-use super::log::{Log, Position};
+use super::log::{Log, LogPosition};
 use super::progress::Progress;
 use super::{ElectionBias, Message, Output, PeerId, Timing};
 
@@ -111,7 +111,7 @@ pub(super) struct Envelope {
 
 /// The role of a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Role {
+pub enum RaftRole {
     /// It follows a leader, or waits for one.
     Follower,
     /// It asks for votes.
@@ -144,21 +144,21 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         let received = Envelope { now, from, term: message.term() };
         match message {
             Message::VoteRequest { last_term, last_index, .. } => {
-                let last = Position { term: last_term, index: last_index };
+                let last = LogPosition { term: last_term, index: last_index };
                 self.on_vote_request(received, last, out);
             }
             Message::VoteResponse { granted, empty, .. } => {
                 self.on_vote_response(received, granted, empty, out);
             }
             Message::Append { commit, prev_term, prev_index, entries, .. } => {
-                let prev = Position { term: prev_term, index: prev_index };
+                let prev = LogPosition { term: prev_term, index: prev_index };
                 self.on_append(received, commit, prev, &entries, out);
             }
             Message::AppendResponse { index, success, .. } => {
                 self.on_append_response(received, index, success, out);
             }
             Message::InstallSnapshot { last_index, last_term, peers, snapshot, .. } => {
-                let last = Position { term: last_term, index: last_index };
+                let last = LogPosition { term: last_term, index: last_index };
                 self.on_install_snapshot(received, last, &peers, snapshot, out);
             }
         }

@@ -38,7 +38,7 @@ mod view;
 mod tests;
 
 pub use lifecycle::Config;
-pub use member::{Raft, Role};
+pub use member::{Raft, RaftRole};
 pub use message::{Entries, EntryData, LogEntry, Message, PeerId};
 pub use output::Output;
 pub use progress::{CatchUp, Progress, quorum};

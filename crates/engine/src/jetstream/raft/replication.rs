@@ -10,7 +10,7 @@ use thiserror::Error;
 
 use crate::kernel::Time;
 
-use super::log::Position;
+use super::log::LogPosition;
 use super::member::{Envelope, Raft, RoleState};
 use super::message::{Entries, LogEntry};
 use super::progress::{CatchUp, quorum_index};
@@ -115,7 +115,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         self.send(to, message, out);
     }
 
-    fn append_message(&self, prev: Position, entries: Entries<E>) -> Message<E, S> {
+    fn append_message(&self, prev: LogPosition, entries: Entries<E>) -> Message<E, S> {
         Message::Append {
             term: self.disk.term,
             commit: self.volatile.commit,
@@ -195,7 +195,7 @@ impl<E: Clone, S: Clone> Raft<E, S> {
             (Some(term), _) => {
                 let entries = self.disk.log.range(next, self.timing.append_batch);
                 let after = next + entries.len() as u64;
-                (self.append_message(Position { term, index: next - 1 }, entries), after)
+                (self.append_message(LogPosition { term, index: next - 1 }, entries), after)
             }
             (None, Some(snapshot)) => {
                 let message = Message::InstallSnapshot {

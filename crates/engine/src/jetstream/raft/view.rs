@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::kernel::Time;
 
-use super::member::{Raft, Role, RoleState, Volatile};
+use super::member::{Raft, RaftRole, RoleState, Volatile};
 use super::progress::{Progress, quorum};
 use super::{ElectionBias, LogEntry, PeerId, Timing};
 
@@ -36,11 +36,11 @@ impl<E, S> Raft<E, S> {
     }
 
     /// Returns whether it follows, campaigns or leads.
-    pub const fn role(&self) -> Role {
+    pub const fn role(&self) -> RaftRole {
         match self.volatile.state {
-            RoleState::Follower => Role::Follower,
-            RoleState::Candidate { .. } => Role::Candidate,
-            RoleState::Leader(_) => Role::Leader,
+            RoleState::Follower => RaftRole::Follower,
+            RoleState::Candidate { .. } => RaftRole::Candidate,
+            RoleState::Leader(_) => RaftRole::Leader,
         }
     }
 

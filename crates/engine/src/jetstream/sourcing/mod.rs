@@ -21,7 +21,7 @@ use crate::nats::api::{ApiError, SourceInfo, StreamSource};
 use crate::nats::transform::Transform;
 
 pub(crate) use name::stream_identity;
-pub use name::{Owner, Position, origin_id, parse_source_header, source_id};
+pub use name::{Owner, SourcePosition, origin_id, parse_source_header, source_id};
 pub use receive::{Incoming, Received};
 pub(crate) use request::ResponseOutcome;
 pub use request::Start;
@@ -49,7 +49,7 @@ const MAX_LEADER_JITTER: Span = Span::millis(600);
 
 /// The relation of an origin to a stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum SourcingKind {
     /// The stream is a mirror of it.
     Mirror,
     /// The stream has it as a source, perhaps among others.
@@ -100,7 +100,7 @@ pub enum Tick {
 /// The state of a stream that follows one origin.
 #[derive(Debug, Clone)]
 pub struct Sourcing {
-    kind: Kind,
+    kind: SourcingKind,
     id: Arc<str>,
     origin: Arc<str>,
     source: Arc<StreamSource>,
@@ -133,7 +133,7 @@ impl Sourcing {
     /// Returns a new state that sends its first request after a random wait. The wait is longer if the stream
     /// is `replicated`.
     pub fn new(
-        kind: Kind,
+        kind: SourcingKind,
         source: StreamSource,
         owner: Owner,
         replicated: bool,
@@ -175,7 +175,7 @@ impl Sourcing {
     }
 
     /// Returns the relation of the origin to the stream.
-    pub fn kind(&self) -> Kind {
+    pub fn kind(&self) -> SourcingKind {
         self.kind
     }
     /// Returns its ID among the stream's mirrors and sources: origin, filters and destinations.
@@ -249,12 +249,12 @@ impl Sourcing {
     pub fn info(&self, now: Time, seq: u64) -> SourceInfo {
         let active = self.heard_at.map_or(-1, |at| now.since(at).as_nanos().cast_signed());
         // The filter of a mirror is reported once it was used.
-        let reports_filter = self.kind == Kind::Source || self.asked_at.is_some();
+        let reports_filter = self.kind == SourcingKind::Source || self.asked_at.is_some();
         SourceInfo {
             name: self.source.name.clone(),
             external: self.source.external.clone(),
             lag: self.lag,
-            seq: if self.kind == Kind::Source { seq } else { 0 },
+            seq: if self.kind == SourcingKind::Source { seq } else { 0 },
             active,
             error: self.error.clone(),
             filter_subject: if reports_filter {
@@ -311,7 +311,7 @@ impl Sourcing {
     /// Gives up the consumer, and plans the next request.
     pub fn retry(&mut self, now: Time, rng: &mut Rng) {
         let is_throttle_over = self.asked_at.is_none_or(|at| now.since(at) >= THROTTLE);
-        if self.kind == Kind::Mirror && is_throttle_over {
+        if self.kind == SourcingKind::Mirror && is_throttle_over {
             self.phase = Phase::Waiting { until: now };
         } else {
             self.wait(now, rng);

@@ -6,7 +6,7 @@ use crate::kernel::Time;
 use crate::nats::api::StreamSource;
 use crate::nats::hash8;
 
-use super::Kind;
+use super::SourcingKind;
 
 /// The stream that follows an origin.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,12 +23,12 @@ pub struct Owner {
 
 impl Owner {
     /// Returns the name of the consumer to request from the origin.
-    pub(super) fn consumer(&self, kind: Kind, id: &str) -> String {
+    pub(super) fn consumer(&self, kind: SourcingKind, id: &str) -> String {
         let mut hash_input = format!("{} {}", self.stream, self.account);
         if let Some(domain) = &self.domain {
             hash_input = format!("{hash_input} {domain}");
         }
-        if kind == Kind::Mirror {
+        if kind == SourcingKind::Mirror {
             return format!("JS_MIRROR_{}", hash8(&hash_input));
         }
         hash_input = hash8(&hash_input);
@@ -41,7 +41,7 @@ impl Owner {
 
 /// The position of a stream in a source.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Position {
+pub struct SourcePosition {
     /// The origin's sequence of the last stored message.
     pub seq: u64,
     /// The identity of the origin: the hash of its creation time.
@@ -91,14 +91,14 @@ pub(super) fn source_header(id: &str, seq: u64, subject: &str, identity: &str) -
 }
 
 /// Parses a value of `Nats-Stream-Source` into the ID of the source and the position in it.
-pub fn parse_source_header(header: &str) -> Option<(String, Position)> {
+pub fn parse_source_header(header: &str) -> Option<(String, SourcePosition)> {
     let mut parts = header.split(' ');
     let origin = parts.next()?;
     let seq = parts.next()?.parse().ok()?;
     let filters = parts.next()?;
     let dests = parts.next()?;
     let identity = parts.nth(1).unwrap_or_default().into();
-    Some((format!("{origin} {filters} {dests}"), Position { seq, identity }))
+    Some((format!("{origin} {filters} {dests}"), SourcePosition { seq, identity }))
 }
 
 #[cfg(test)]
@@ -114,11 +114,11 @@ mod tests {
             domain: Some(domain.into()),
             several: false,
         };
-        assert_eq!(owner("M", "hub").consumer(Kind::Mirror, ""), "JS_MIRROR_mj1f2RBX");
+        assert_eq!(owner("M", "hub").consumer(SourcingKind::Mirror, ""), "JS_MIRROR_mj1f2RBX");
         let mut with_sources = Owner { account: "$G", domain: None, ..owner("S", "") };
-        assert_eq!(with_sources.consumer(Kind::Source, "W > >"), "JS_SRC_N6lXlrSF");
+        assert_eq!(with_sources.consumer(SourcingKind::Source, "W > >"), "JS_SRC_N6lXlrSF");
         with_sources.several = true;
-        assert_eq!(with_sources.consumer(Kind::Source, "Q q.a >"), "JS_SRC_AJn76qrM");
+        assert_eq!(with_sources.consumer(SourcingKind::Source, "Q q.a >"), "JS_SRC_AJn76qrM");
         let mut source = StreamSource { name: "ORDERS".to_owned(), ..StreamSource::default() };
         assert_eq!(source_id(&source), "ORDERS > >");
         source.external = Some(External { api: "$JS.us-east.API".into(), deliver: String::new() });
@@ -128,7 +128,7 @@ mod tests {
         let id = source_id(&source);
         assert_eq!(id, "ORDERS:onL4hI13 orders.us.>\u{c}x all.us.>\u{c}>");
         let header = source_header(&id, 7, "orders.us.a", "s4mlk0yO");
-        let position = Position { seq: 7, identity: "s4mlk0yO".into() };
+        let position = SourcePosition { seq: 7, identity: "s4mlk0yO".into() };
         assert_eq!(parse_source_header(&header), Some((id, position)));
         assert_eq!(source_header("ALL > >", 1, "a", ""), "ALL 1 > > a");
         assert_eq!(parse_source_header("ALL x > > a"), None);

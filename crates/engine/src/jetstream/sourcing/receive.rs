@@ -6,7 +6,7 @@ use crate::nats::subject::matches;
 use crate::nats::{Delivery, Headers, Message, Subject};
 
 use super::name::source_header;
-use super::{Kind, Phase, Sourcing};
+use super::{Phase, Sourcing, SourcingKind};
 
 /// The result of a message from the origin.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -108,8 +108,8 @@ impl Sourcing {
             return Received::Nothing;
         }
         match self.kind {
-            Kind::Source if dseq <= self.dseq => return Received::Nothing,
-            Kind::Mirror if self.seq.checked_add(1) == Some(seq) => {}
+            SourcingKind::Source if dseq <= self.dseq => return Received::Nothing,
+            SourcingKind::Mirror if self.seq.checked_add(1) == Some(seq) => {}
             // If no delivery is missing, the origin has no matching messages in between.
             _ if !contiguous => return Received::Lost,
             _ => {}
@@ -143,7 +143,7 @@ impl Sourcing {
 
     /// Returns the message as it is to be stored.
     fn incoming(&self, seq: u64, message: &Message, rng: &mut Rng) -> Result<Message, LimitError> {
-        let is_source = self.kind == Kind::Source;
+        let is_source = self.kind == SourcingKind::Source;
         let is_dropped = |name: &str| {
             name.starts_with("Nats-Expected-")
                 || name.starts_with("Nats-Batch-")

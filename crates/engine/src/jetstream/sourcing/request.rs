@@ -16,7 +16,7 @@ use crate::nats::api::{
 use crate::nats::subject::matches;
 use crate::nats::{Headers, Message, Subject};
 
-use super::{ANSWER_WAIT, Kind, Phase, RESET_WAIT, STALL_CHECK_INTERVAL, Sourcing};
+use super::{ANSWER_WAIT, Phase, RESET_WAIT, STALL_CHECK_INTERVAL, Sourcing, SourcingKind};
 
 /// The header with which an origin identifies itself.
 pub(super) const IDENTITY_HEADER: &str = "Nats-Stream-Identity";
@@ -75,7 +75,7 @@ impl Sourcing {
         let reply = Self::reply_subject(&rng.base62(RANDOM_TOKEN_LEN));
         if self.source.consumer.is_some() {
             self.phase = Phase::Asking { reply: reply.clone(), deliver, until: now + RESET_WAIT };
-            let headers = (self.kind == Kind::Source).then(|| self.headers());
+            let headers = (self.kind == SourcingKind::Source).then(|| self.headers());
             return Message { reply: Some(reply), headers, ..Message::new(subject, Bytes::new()) };
         }
         let config = self.wanted_consumer(start, &deliver);
@@ -113,7 +113,7 @@ impl Sourcing {
         let external = self.source.external.as_ref().filter(|external| !external.api.is_empty());
         let prefix = external.map_or("", |external| &*external.deliver);
         let prefix = if prefix.is_empty() { "$JS" } else { prefix };
-        let letter = if self.kind == Kind::Mirror { 'M' } else { 'S' };
+        let letter = if self.kind == SourcingKind::Mirror { 'M' } else { 'S' };
         format!("{prefix}.{letter}.{}", token()).into()
     }
 
@@ -138,8 +138,8 @@ impl Sourcing {
     /// is known.
     fn headers(&self) -> Headers {
         match self.kind {
-            Kind::Mirror => Headers::new([(REQUIRED_API_LEVEL, "4")]),
-            Kind::Source => {
+            SourcingKind::Mirror => Headers::new([(REQUIRED_API_LEVEL, "4")]),
+            SourcingKind::Source => {
                 Headers::new([(REQUIRED_API_LEVEL, "5"), (IDENTITY_HEADER, &*self.identity)])
             }
         }
@@ -165,7 +165,7 @@ impl Sourcing {
             [] | [_] => Vec::new(),
             several => several.iter().map(|it| it.src.clone()).collect(),
         };
-        let role = if self.kind == Kind::Mirror { "mirror" } else { "src" };
+        let role = if self.kind == SourcingKind::Mirror { "mirror" } else { "src" };
         let owner = &self.owner;
         let mut metadata = BTreeMap::new();
         metadata.insert(format!("_nats.{role}.stream"), owner.stream.to_string());
@@ -207,8 +207,8 @@ impl Sourcing {
             _ => return ResponseOutcome::Nothing,
         };
         let no_acks_error = match self.kind {
-            Kind::Mirror => ApiError::MIRROR_CONSUMER_ACKS,
-            Kind::Source => ApiError::SOURCE_CONSUMER_ACKS,
+            SourcingKind::Mirror => ApiError::MIRROR_CONSUMER_ACKS,
+            SourcingKind::Source => ApiError::SOURCE_CONSUMER_ACKS,
         };
         let is_created_beforehand = self.source.consumer.is_some();
         let check_acks = |status: ConsumerStatus| {

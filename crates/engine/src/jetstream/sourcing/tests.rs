@@ -33,7 +33,7 @@ impl Origin {
     }
 }
 
-fn sourcing(kind: Kind, rng: &mut Rng) -> Sourcing {
+fn sourcing(kind: SourcingKind, rng: &mut Rng) -> Sourcing {
     let source = StreamSource { name: "O".to_owned(), ..StreamSource::default() };
     let stream = Arc::from("S");
     let account = "$G";
@@ -43,7 +43,7 @@ fn sourcing(kind: Kind, rng: &mut Rng) -> Sourcing {
 
 /// Returns the sequences of an origin, and those accepted over an unreliable connection; `None` if the stream
 /// never catches up.
-fn follow_over_lossy_link(kind: Kind, seed: u64) -> Option<(Vec<u64>, Vec<u64>)> {
+fn follow_over_lossy_link(kind: SourcingKind, seed: u64) -> Option<(Vec<u64>, Vec<u64>)> {
     let mut rng = Rng::new(seed);
     let mut seqs: Vec<u64> = Vec::new();
     for seq in 1..=30 {
@@ -104,7 +104,7 @@ fn follow_over_lossy_link(kind: Kind, seed: u64) -> Option<(Vec<u64>, Vec<u64>)>
 #[test]
 fn an_unreliable_link_still_yields_every_message_once_and_in_order() {
     for seed in 0..500 {
-        for kind in [Kind::Mirror, Kind::Source] {
+        for kind in [SourcingKind::Mirror, SourcingKind::Source] {
             let (origin_seqs, accepted) = follow_over_lossy_link(kind, seed).expect("it ends");
             assert_eq!(accepted, origin_seqs, "{kind:?}, seed {seed}");
         }
@@ -114,7 +114,7 @@ fn an_unreliable_link_still_yields_every_message_once_and_in_order() {
 #[test]
 fn deliveries_of_an_earlier_consumer_are_ignored() {
     let mut rng = Rng::new(1);
-    let mut sourcing = sourcing(Kind::Mirror, &mut rng);
+    let mut sourcing = sourcing(SourcingKind::Mirror, &mut rng);
     let mut origin = Origin { seqs: vec![1, 2], consumers: 0 };
     let request = sourcing.ask(Time::ZERO, Start::All, &mut rng);
     let (answer, old) = origin.consumer(&request, 0);

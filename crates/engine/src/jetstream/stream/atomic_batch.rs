@@ -8,7 +8,7 @@ use crate::kernel::{Span, Time};
 use crate::nats::Message;
 use crate::nats::api::ApiError;
 
-use super::check::{Candidate, Verdict};
+use super::check::{Candidate, CheckVerdict};
 use super::headers::KnownHeaders;
 use super::leader::{Inflight, Leader};
 use super::publish::{Arrival, PublishDecision};
@@ -187,12 +187,12 @@ impl Stream {
                 return Err(ApiError::batch_unsupported_header("Nats-Expected-Last-Msg-Id"));
             }
             match candidate.check_replicated() {
-                Ok(Verdict::Store { wanted, total }) => {
+                Ok(CheckVerdict::Store { wanted, total }) => {
                     let publication = self.publication(message, &known, arrival.now, wanted, total);
                     inflight.proposed(self, &publication.message);
                     checked.push(publication);
                 }
-                Ok(Verdict::Duplicate(_)) => return Err(ApiError::BATCH_DUPLICATE_ID),
+                Ok(CheckVerdict::Duplicate(_)) => return Err(ApiError::BATCH_DUPLICATE_ID),
                 Err(error) if error.err_code == ApiError::DUPLICATE_IN_PROCESS.err_code => {
                     return Err(ApiError::BATCH_DUPLICATE_ID);
                 }

@@ -29,7 +29,7 @@ pub(super) struct Candidate<'a> {
 
 /// The result of checks without an error.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum CheckVerdict {
     /// It may be stored.
     Store {
         /// True if there is interest in it; otherwise it only uses up a sequence.
@@ -43,7 +43,7 @@ pub(super) enum Verdict {
 
 impl Candidate<'_> {
     /// Runs the checks in the order in which a stream with one replica does.
-    pub(super) fn check_unreplicated(&self) -> Result<Verdict, ApiError> {
+    pub(super) fn check_unreplicated(&self) -> Result<CheckVerdict, ApiError> {
         self.check_not_sealed()?;
         self.check_limits()?;
         self.check_message_size(None)?;
@@ -55,7 +55,7 @@ impl Candidate<'_> {
         self.check_schedule()?;
         self.check_no_source_header()?;
         if let Some(seq) = self.duplicate_of() {
-            return Ok(Verdict::Duplicate(seq));
+            return Ok(CheckVerdict::Duplicate(seq));
         }
         self.check_expected_last_msg_id()?;
         self.check_rollup()?;
@@ -68,12 +68,12 @@ impl Candidate<'_> {
             let replicated = false;
             self.check_discard_new(replicated)?;
         }
-        Ok(Verdict::Store { wanted, total })
+        Ok(CheckVerdict::Store { wanted, total })
     }
 
     /// Runs the checks in the order in which the leader of a replicated stream does before it proposes the
     /// message.
-    pub(super) fn check_replicated(&self) -> Result<Verdict, ApiError> {
+    pub(super) fn check_replicated(&self) -> Result<CheckVerdict, ApiError> {
         self.check_not_sealed()?;
         self.check_limits()?;
         self.check_message_size(None)?;
@@ -85,7 +85,7 @@ impl Candidate<'_> {
         }
         self.check_ttl_valid()?;
         if let Some(seq) = self.duplicate_of() {
-            return Ok(Verdict::Duplicate(seq));
+            return Ok(CheckVerdict::Duplicate(seq));
         }
         self.check_no_duplicate_in_flight()?;
         self.check_no_source_header()?;
@@ -98,7 +98,7 @@ impl Candidate<'_> {
         // Unlike with one replica, a full stream also refuses a message in which no consumer is interested.
         let replicated = true;
         self.check_discard_new(replicated)?;
-        Ok(Verdict::Store { wanted: self.is_wanted(), total })
+        Ok(CheckVerdict::Store { wanted: self.is_wanted(), total })
     }
 
     /// Checks a message that the origin already accepted.

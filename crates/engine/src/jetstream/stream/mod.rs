@@ -33,7 +33,7 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::jetstream::sourcing::Position;
+use crate::jetstream::sourcing::SourcePosition;
 use crate::jetstream::store::{MessageStore, StoredMessage};
 use crate::kernel::Time;
 use crate::nats::api::{ApiError, Limit, PurgeRequest, Storage, StreamConfig, StreamState};
@@ -211,7 +211,7 @@ pub struct Stream {
     last_msg_id: Option<Arc<str>>,
     schedules: Schedules,
     /// Its positions in its sources, including former ones.
-    positions: Arc<BTreeMap<Arc<str>, Position>>,
+    positions: Arc<BTreeMap<Arc<str>, SourcePosition>>,
     /// The transform for the subjects of incoming messages.
     transform: Option<Arc<Transform>>,
     /// The transform for the subjects of republished messages.

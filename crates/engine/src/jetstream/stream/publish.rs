@@ -10,7 +10,7 @@ use crate::nats::api::ApiError;
 use crate::nats::limits::LimitError;
 
 use super::atomic_batch::Abandoned;
-use super::check::{Candidate, Verdict};
+use super::check::{Candidate, CheckVerdict};
 use super::counter::Total;
 use super::fast_batch::{FastReplies, is_fast};
 use super::headers::KnownHeaders;
@@ -117,11 +117,11 @@ impl Stream {
         let verdict =
             if replicated { candidate.check_replicated() } else { candidate.check_unreplicated() };
         Ok(match verdict? {
-            Verdict::Store { wanted, total } => {
+            CheckVerdict::Store { wanted, total } => {
                 let publication = self.publication(message, &known, now, wanted, total);
                 Checked::Store(StreamCommand::Publish(publication))
             }
-            Verdict::Duplicate(seq) => Checked::Duplicate(seq),
+            CheckVerdict::Duplicate(seq) => Checked::Duplicate(seq),
         })
     }
 

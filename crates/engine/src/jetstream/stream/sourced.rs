@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::sourcing::{Incoming, Kind, Position, Start, parse_source_header};
+use crate::jetstream::sourcing::{
+    Incoming, SourcePosition, SourcingKind, Start, parse_source_header,
+};
 use crate::kernel::Rng;
 use crate::nats::api::{ApiError, StreamSource};
 use crate::nats::{Headers, Message};
@@ -94,16 +96,16 @@ impl Stream {
     }
 
     /// Returns its position in a source, by [`crate::jetstream::sourcing::source_id`].
-    pub fn position(&self, id: &str) -> Option<&Position> {
+    pub fn position(&self, id: &str) -> Option<&SourcePosition> {
         self.positions.get(id)
     }
 
     /// Returns the origin's sequence of the last message that the mirror, or the source with this ID, has
     /// copied; 0 if there is none.
-    pub fn last_copied(&self, kind: Kind, id: &str) -> u64 {
+    pub fn last_copied(&self, kind: SourcingKind, id: &str) -> u64 {
         match kind {
-            Kind::Mirror => self.store().last_seq(),
-            Kind::Source => self.position(id).map_or(0, |position| position.seq),
+            SourcingKind::Mirror => self.store().last_seq(),
+            SourcingKind::Source => self.position(id).map_or(0, |position| position.seq),
         }
     }
 

@@ -17,7 +17,7 @@ use serde::de::value::{MapDeserializer, SeqDeserializer};
 use serde::de::{self, DeserializeOwned, IntoDeserializer, Visitor};
 
 use super::strings::{lossy, names_field, quote, unquote};
-use super::syntax::{self, Kind, SyntaxError, Value};
+use super::syntax::{self, JsonKind, JsonSlice, SyntaxError};
 use crate::nats::time::{ZERO_TIME, parse_rfc3339};
 
 /// The reason why JSON cannot be read, in Go's words.
@@ -70,7 +70,7 @@ pub(crate) fn from_slice_strict<T: DeserializeOwned>(body: &[u8]) -> Result<T> {
 
 /// The state of reading one body.
 struct Document<'a> {
-    values: Vec<Value<'a>>,
+    values: Vec<JsonSlice<'a>>,
     denies_unknown_fields: bool,
     /// The Go type of the outermost struct.
     root_type: OnceCell<&'static str>,
@@ -79,19 +79,22 @@ struct Document<'a> {
 }
 
 impl<'a> Document<'a> {
-    fn read<T: DeserializeOwned>(values: Vec<Value<'a>>, denies_unknown_fields: bool) -> Result<T> {
+    fn read<T: DeserializeOwned>(
+        values: Vec<JsonSlice<'a>>,
+        denies_unknown_fields: bool,
+    ) -> Result<T> {
         let (root_type, first_error) = Default::default();
         let document = Self { values, denies_unknown_fields, root_type, first_error };
         let read = T::deserialize(document.destination(document.values.clone()));
         document.first_error.take().map_or(read, |(_, error)| Err(error))
     }
 
-    fn destination(&'a self, values: Vec<Value<'a>>) -> Destination<'a> {
+    fn destination(&'a self, values: Vec<JsonSlice<'a>>) -> Destination<'a> {
         Destination { document: self, values, go_type: None, is_slice: false, outer_fields: &[] }
     }
 
     /// Records an error in a value, unless an earlier value has one.
-    fn report(&self, value: Value<'_>, text: impl FnOnce() -> String) {
+    fn report(&self, value: JsonSlice<'_>, text: impl FnOnce() -> String) {
         let mut first = self.first_error.borrow_mut();
         if first.as_ref().is_none_or(|(offset, _)| value.offset < *offset) {
             *first = Some((value.offset, Error(text())));
@@ -99,13 +102,13 @@ impl<'a> Document<'a> {
     }
 
     /// Returns where a value is, such as `Go struct field StreamConfig.sources.0.name`.
-    fn describe_position(&self, value: Value<'_>) -> String {
+    fn describe_position(&self, value: JsonSlice<'_>) -> String {
         let root = self.root_type.get().and_then(|name| name.rsplit('.').next());
         let mut path = root.unwrap_or_default().to_owned();
         let mut position = "Go value".to_owned();
         let mut outer = self.values.iter().copied().find(|outer| outer.contains(value));
         while let Some(parent) = outer.take().filter(|outer| outer.offset != value.offset) {
-            if parent.kind() == Kind::Object {
+            if parent.kind() == JsonKind::Object {
                 if let Some((key, child)) = parent.members().find(|(_, it)| it.contains(value)) {
                     path = format!("{path}.{}", unquote(key.bytes));
                     position = format!("Go struct field {path}");
@@ -126,7 +129,7 @@ impl<'a> Document<'a> {
 /// A variable in Go, with the values that are assigned to it in order.
 struct Destination<'a> {
     document: &'a Document<'a>,
-    values: Vec<Value<'a>>,
+    values: Vec<JsonSlice<'a>>,
     /// Its type, if a newtype has named it.
     go_type: Option<&'static str>,
     /// True if the variable is a slice, but its value is not an array. The value is then read as an element,
@@ -138,8 +141,8 @@ struct Destination<'a> {
 
 impl<'a> Destination<'a> {
     /// Returns the values of one kind, and reports the others. Null is neither: it changes nothing.
-    fn values_of(&self, kind: Kind, go_type: &str) -> impl Iterator<Item = Value<'a>> {
-        let values = self.values.iter().copied().filter(|value| value.kind() != Kind::Null);
+    fn values_of(&self, kind: JsonKind, go_type: &str) -> impl Iterator<Item = JsonSlice<'a>> {
+        let values = self.values.iter().copied().filter(|value| value.kind() != JsonKind::Null);
         values.filter(move |value| {
             let fits = value.kind() == kind && !self.is_slice;
             if !fits {
@@ -149,7 +152,7 @@ impl<'a> Destination<'a> {
         })
     }
 
-    fn report_mismatch(&self, value: Value<'_>, found: &dyn Display, go_type: &str) {
+    fn report_mismatch(&self, value: JsonSlice<'_>, found: &dyn Display, go_type: &str) {
         self.document.report(value, || {
             let position = self.document.describe_position(value);
             let go_type = self.go_type.unwrap_or(go_type);
@@ -163,22 +166,22 @@ impl<'a> Destination<'a> {
     }
 
     /// Returns the values after the last null, which resets a pointer, slice or map.
-    fn since_null(&self) -> &[Value<'a>] {
-        self.values.rsplit(|value| value.kind() == Kind::Null).next().unwrap_or_default()
+    fn since_null(&self) -> &[JsonSlice<'a>] {
+        self.values.rsplit(|value| value.kind() == JsonKind::Null).next().unwrap_or_default()
     }
 
     fn integer<T: FromStr + Default>(&self, go_type: &str) -> T {
-        let parse = |value: Value<'_>| {
+        let parse = |value: JsonSlice<'_>| {
             let text = lossy(value.bytes);
             let report = |_: &_| self.report_mismatch(value, &format!("number {text}"), go_type);
             text.parse().inspect_err(report).ok()
         };
-        self.values_of(Kind::Number, go_type).filter_map(parse).last().unwrap_or_default()
+        self.values_of(JsonKind::Number, go_type).filter_map(parse).last().unwrap_or_default()
     }
 
     /// Returns the text of a `time.Time`.
     fn time(&self) -> String {
-        let parse = |value: Value<'_>| {
+        let parse = |value: JsonSlice<'_>| {
             let text = unquote(value.bytes).into_owned();
             if parse_rfc3339(&text).is_some() {
                 return Some(text);
@@ -189,7 +192,7 @@ impl<'a> Destination<'a> {
             self.document.report(value, || why);
             None
         };
-        let last = self.values_of(Kind::String, "time.Time").filter_map(parse).last();
+        let last = self.values_of(JsonKind::String, "time.Time").filter_map(parse).last();
         last.unwrap_or_else(|| ZERO_TIME.to_owned())
     }
 }
@@ -199,13 +202,13 @@ impl<'a> Destination<'a> {
 fn variant<'v>(
     go_type: &str,
     variants: &[&'v str],
-    value: Value<'_>,
+    value: JsonSlice<'_>,
 ) -> std::result::Result<&'v str, String> {
     let find = |word: &str| variants.iter().copied().find(|variant| *variant == word);
     let json = lossy(value.bytes);
     let found = json.strip_prefix('"').and_then(|rest| find(rest.strip_suffix('"')?));
     match (go_type, value.kind()) {
-        ("server.StoreCompression", Kind::String | Kind::Null) => {
+        ("server.StoreCompression", JsonKind::String | JsonKind::Null) => {
             find(&unquote(value.bytes)).ok_or_else(|| "unknown compression algorithm".to_owned())
         }
         ("server.StoreCompression", kind) => {
@@ -233,7 +236,7 @@ impl<'de> de::Deserializer<'de> for Destination<'_> {
     type Error = Error;
 
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
-        let last = self.values_of(Kind::Bool, "bool").last();
+        let last = self.values_of(JsonKind::Bool, "bool").last();
         visitor.visit_bool(last.is_some_and(|value| value.bytes == b"true"))
     }
 
@@ -250,7 +253,7 @@ impl<'de> de::Deserializer<'de> for Destination<'_> {
     }
 
     fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
-        let last = self.values_of(Kind::String, "string").last();
+        let last = self.values_of(JsonKind::String, "string").last();
         visitor.visit_str(&last.map(|value| unquote(value.bytes)).unwrap_or_default())
     }
 
@@ -292,7 +295,7 @@ impl<'de> de::Deserializer<'de> for Destination<'_> {
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
         let element = |value| self.document.destination(vec![value]);
         let non_array =
-            self.values.iter().find(|it| !matches!(it.kind(), Kind::Array | Kind::Null));
+            self.values.iter().find(|it| !matches!(it.kind(), JsonKind::Array | JsonKind::Null));
         let elements: Vec<_> = match (non_array, self.since_null().last()) {
             (Some(non_array), _) => vec![Self { is_slice: true, ..element(*non_array) }],
             (None, Some(array)) => array.children().map(element).collect(),
@@ -304,9 +307,9 @@ impl<'de> de::Deserializer<'de> for Destination<'_> {
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
         let first_offset = self.since_null().first().map_or(usize::MAX, |value| value.offset);
         // This is the only type of map in requests.
-        let objects = self.values_of(Kind::Object, "map[string]string");
+        let objects = self.values_of(JsonKind::Object, "map[string]string");
         let entries =
-            objects.filter(|object| object.offset >= first_offset).flat_map(Value::members);
+            objects.filter(|object| object.offset >= first_offset).flat_map(JsonSlice::members);
         visitor.visit_map(MapDeserializer::new(
             entries
                 .map(|(key, value)| (unquote(key.bytes), self.document.destination(vec![value]))),
@@ -322,8 +325,8 @@ impl<'de> de::Deserializer<'de> for Destination<'_> {
         let document = self.document;
         document.root_type.get_or_init(|| go_type);
         let embeds = fields.contains(&EMBEDDED);
-        let mut assigned: BTreeMap<&str, Vec<Value<'_>>> = BTreeMap::new();
-        for object in self.values_of(Kind::Object, go_type) {
+        let mut assigned: BTreeMap<&str, Vec<JsonSlice<'_>>> = BTreeMap::new();
+        for object in self.values_of(JsonKind::Object, go_type) {
             for (key, value) in object.members() {
                 let name = unquote(key.bytes);
                 let is_named = |field: &&str| *field != EMBEDDED && names_field(&name, field);

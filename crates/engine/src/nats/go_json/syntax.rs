@@ -27,7 +27,7 @@ type Result<T> = std::result::Result<T, SyntaxError>;
 
 /// A well-formed value, as it is written.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Value<'a> {
+pub(super) struct JsonSlice<'a> {
     pub(super) bytes: &'a [u8],
     /// The position of its first byte in the body.
     pub(super) offset: usize,
@@ -35,7 +35,7 @@ pub(super) struct Value<'a> {
 
 /// The kind of a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum JsonKind {
     Null,
     Bool,
     Number,
@@ -44,7 +44,7 @@ pub(super) enum Kind {
     Object,
 }
 
-impl fmt::Display for Kind {
+impl fmt::Display for JsonKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Null => "null",
@@ -57,20 +57,20 @@ impl fmt::Display for Kind {
     }
 }
 
-impl Value<'_> {
-    pub(super) fn kind(self) -> Kind {
+impl JsonSlice<'_> {
+    pub(super) fn kind(self) -> JsonKind {
         match self.bytes.first() {
-            Some(b'n') => Kind::Null,
-            Some(b't' | b'f') => Kind::Bool,
-            Some(b'"') => Kind::String,
-            Some(b'[') => Kind::Array,
-            Some(b'{') => Kind::Object,
-            _ => Kind::Number,
+            Some(b'n') => JsonKind::Null,
+            Some(b't' | b'f') => JsonKind::Bool,
+            Some(b'"') => JsonKind::String,
+            Some(b'[') => JsonKind::Array,
+            Some(b'{') => JsonKind::Object,
+            _ => JsonKind::Number,
         }
     }
 
     /// Returns whether another value is this one or a part of it.
-    pub(super) fn contains(self, other: Value<'_>) -> bool {
+    pub(super) fn contains(self, other: JsonSlice<'_>) -> bool {
         (self.offset..self.offset + self.bytes.len()).contains(&other.offset)
     }
 
@@ -97,14 +97,14 @@ impl Value<'_> {
 }
 
 /// Returns the value of a body that must have exactly one.
-pub(super) fn only_value(body: &[u8]) -> Result<Value<'_>> {
+pub(super) fn only_value(body: &[u8]) -> Result<JsonSlice<'_>> {
     let mut scan = Scanner { body, position: 0 };
     let value = scan.value()?;
     if scan.peek_token().is_ok() { Err(scan.invalid("after top-level value")) } else { Ok(value) }
 }
 
 /// Returns the values of a body up to the first syntax error, and that error.
-pub(super) fn all_values(body: &[u8]) -> (Vec<Value<'_>>, Option<SyntaxError>) {
+pub(super) fn all_values(body: &[u8]) -> (Vec<JsonSlice<'_>>, Option<SyntaxError>) {
     let mut scan = Scanner { body, position: 0 };
     let mut values = Vec::new();
     while scan.peek_token().is_ok() {
@@ -179,11 +179,11 @@ struct Scanner<'a> {
 
 impl<'a> Scanner<'a> {
     /// Returns the next value, and moves behind it.
-    fn value(&mut self) -> Result<Value<'a>> {
+    fn value(&mut self) -> Result<JsonSlice<'a>> {
         self.peek_token()?;
         let offset = self.position;
         self.position = skip_value(self.body, offset)?;
-        Ok(Value { bytes: &self.body[offset..self.position], offset })
+        Ok(JsonSlice { bytes: &self.body[offset..self.position], offset })
     }
 
     /// Returns the current byte.

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::cache::Cache;
-use self::node::Node;
+use self::node::InterestNode;
 use super::Subject;
 use super::subject::{has_empty_token, is_valid_pattern, tokens};
 
@@ -44,7 +44,7 @@ impl<T> Subscribers<T> {
 /// The interest index. Its values identify subscribers; a value may be in it several times.
 #[derive(Debug, Clone)]
 pub(crate) struct Interest<T> {
-    root: Arc<Node<T>>,
+    root: Arc<InterestNode<T>>,
     cache: Cache<T>,
     /// The number of changes so far.
     pub(crate) version: u64,

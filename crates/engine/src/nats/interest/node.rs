@@ -8,7 +8,7 @@ use crate::nats::Subject;
 use crate::nats::subject::{next_token, tokens};
 
 #[derive(Debug, Clone)]
-pub(super) struct Node<T> {
+pub(super) struct InterestNode<T> {
     /// The children for literal tokens. Keys are shared between clones, so that copying a node allocates
     /// little.
     literal: BTreeMap<Arc<str>, Arc<Self>>,
@@ -20,7 +20,7 @@ pub(super) struct Node<T> {
     pub(super) queues: BTreeMap<Subject, Vec<T>>,
 }
 
-impl<T> Default for Node<T> {
+impl<T> Default for InterestNode<T> {
     fn default() -> Self {
         Self {
             literal: BTreeMap::new(),
@@ -32,7 +32,7 @@ impl<T> Default for Node<T> {
     }
 }
 
-impl<T> Node<T> {
+impl<T> InterestNode<T> {
     fn take_children(&mut self) -> impl Iterator<Item = Arc<Self>> + use<T> {
         std::mem::take(&mut self.literal)
             .into_values()
@@ -41,7 +41,7 @@ impl<T> Node<T> {
     }
 }
 
-impl<T> Drop for Node<T> {
+impl<T> Drop for InterestNode<T> {
     fn drop(&mut self) {
         let mut orphans: Vec<_> = self.take_children().collect();
         while let Some(orphan) = orphans.pop() {
@@ -52,7 +52,7 @@ impl<T> Drop for Node<T> {
     }
 }
 
-impl<T: Clone + Ord> Node<T> {
+impl<T: Clone + Ord> InterestNode<T> {
     pub(super) fn child(&self, token: &str) -> Option<&Arc<Self>> {
         match token {
             "*" => self.any.as_ref(),

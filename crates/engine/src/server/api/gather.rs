@@ -19,7 +19,7 @@ use crate::nats::api::{
 };
 use crate::nats::subject::is_valid_subject;
 use crate::server::Timer;
-use crate::server::answer::{Answer, answer, page, refusal};
+use crate::server::answer::{ApiAnswer, answer, page, refusal};
 use crate::server::cluster::Cluster;
 use crate::server::hosted::{Effect, Streams};
 use crate::server::meta::Requester;
@@ -267,7 +267,7 @@ impl Gather {
     }
 
     /// Returns the answer, with the names of the streams or consumers whose leaders have not responded.
-    pub(in crate::server) fn answer(self, cluster: &Cluster, stats: &ApiStats) -> Answer {
+    pub(in crate::server) fn answer(self, cluster: &Cluster, stats: &ApiStats) -> ApiAnswer {
         let missing = self.offline.iter().chain(self.missing.iter());
         let missing: Vec<String> = missing.map(ToString::to_string).collect();
         match self.what {

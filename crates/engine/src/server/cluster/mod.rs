@@ -23,7 +23,7 @@ use crate::nats::interest::Interest;
 use super::config::ServerConfig;
 use super::meta::MetaState;
 use super::raft_member::{GroupRaft, Member};
-use super::router::{Router, Target};
+use super::router::{RouteTarget, Router};
 
 pub(super) use info::without_status;
 pub(super) use move_step::NextMoveStep;
@@ -73,7 +73,7 @@ impl Cluster {
     }
 
     /// Returns the interest of everybody the server knows.
-    pub(super) fn interest(&self) -> &Interest<Target> {
+    pub(super) fn interest(&self) -> &Interest<RouteTarget> {
         self.router.interest()
     }
 

@@ -12,12 +12,12 @@ use crate::nats::api::{
     ConsumerAdvisory, ConsumerConfig, ConsumerInfo, ConsumerResetResponse, ResetRequest, Storage,
 };
 use crate::nats::{Answerer, Message, Subject};
-use crate::server::answer::{Answer, answer, refusal};
+use crate::server::answer::{ApiAnswer, answer, refusal};
 use crate::server::cluster::{Cluster, without_status};
 use crate::server::meta::Requester;
 use crate::server::note::Redelivery;
 use crate::server::raft_member::Member;
-use crate::server::router::{Change, Target, resubscribe, subject_without_domain};
+use crate::server::router::{InterestChange, RouteTarget, resubscribe, subject_without_domain};
 use crate::server::timer::{DeadlineTimer, arm, disarm};
 use crate::server::{Account, ConsumerNote, Context, Note, Timer};
 
@@ -125,14 +125,14 @@ impl HostedConsumer {
 
     /// Subscribes to the subjects that the consumer's leader needs, and unsubscribes from those it no longer
     /// needs.
-    pub(crate) fn subscribe(&mut self, cluster: &Cluster) -> Vec<Change> {
+    pub(crate) fn subscribe(&mut self, cluster: &Cluster) -> Vec<InterestChange> {
         self.resubscribe(self.consumer.subscriptions(Account::Global.name(), cluster.domain()))
     }
 
-    fn resubscribe(&mut self, wanted: Vec<Subject>) -> Vec<Change> {
+    fn resubscribe(&mut self, wanted: Vec<Subject>) -> Vec<InterestChange> {
         let had = std::mem::replace(&mut self.subscribed, wanted);
         let ConsumerId { stream, name: consumer } = self.id();
-        let target = Target::Consumer(stream, consumer);
+        let target = RouteTarget::Consumer(stream, consumer);
         resubscribe(&had, &self.subscribed, None, &target)
     }
 
@@ -155,7 +155,7 @@ impl HostedConsumer {
     }
 
     /// Ends this server's leadership. Returns the subscriptions to end.
-    pub(crate) fn stop_leading(&mut self, cx: &mut Context<'_>) -> Vec<Change> {
+    pub(crate) fn stop_leading(&mut self, cx: &mut Context<'_>) -> Vec<InterestChange> {
         self.leading = false;
         self.consumer.stop_leading();
         self.last_events = CowMap::default();
@@ -193,7 +193,7 @@ impl HostedConsumer {
         let call = ConsumerCall::Create { name: Some(&name), filter: None };
         let endpoint = Endpoint::Consumer { stream: &stream, call };
         let headers = cluster.identity_of(&stream, &info.config);
-        let answer = Answer { headers, ..answer(endpoint, info) };
+        let answer = ApiAnswer { headers, ..answer(endpoint, info) };
         Effect::Respond(requester.clone(), answer)
     }
 }

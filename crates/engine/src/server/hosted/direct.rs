@@ -12,7 +12,7 @@ use crate::kernel::Span;
 use crate::nats::api::DirectGetRequest;
 use crate::nats::{Message, Subject};
 use crate::server::raft_member::Member;
-use crate::server::router::{Target, resubscribe, subject_without_domain};
+use crate::server::router::{RouteTarget, resubscribe, subject_without_domain};
 use crate::server::{Context, Timer};
 
 use super::{Effect, Effects, HostedStream};
@@ -94,7 +94,7 @@ impl HostedStream {
     /// Returns the effect that changes the subjects of direct gets that the replica answers to `wanted`.
     pub(super) fn offer(&mut self, wanted: Vec<Subject>) -> Effect {
         let had = std::mem::replace(&mut self.offers, wanted);
-        let target = Target::Direct(Arc::clone(&self.name));
+        let target = RouteTarget::Direct(Arc::clone(&self.name));
         Effect::Interest(resubscribe(&had, &self.offers, Some(&"_sys_".into()), &target))
     }
 

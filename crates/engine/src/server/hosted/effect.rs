@@ -11,11 +11,11 @@ use crate::jetstream::stream::StreamCommand;
 use crate::kernel::{ConnId, EventId};
 use crate::nats::api::{ConsumerAdvisory, StreamAdvisory, TransferAdvisory};
 use crate::nats::{Message, Subject};
-use crate::server::answer::{Answer, AuditEntry};
+use crate::server::answer::{ApiAnswer, AuditEntry};
 use crate::server::cluster::Cluster;
 use crate::server::meta::{MetaCommand, Requester};
 use crate::server::raft_member::GroupCall;
-use crate::server::router::Change;
+use crate::server::router::InterestChange;
 use crate::server::{Context, Note};
 
 use super::{HostedConsumer, Streams};
@@ -77,9 +77,9 @@ pub(crate) enum Effect {
     /// Continues with a transfer.
     ResumeTransfer(Subject),
     /// Changes the subjects that the server subscribes to.
-    Interest(Vec<Change>),
+    Interest(Vec<InterestChange>),
     /// Answers an API request.
-    Respond(Requester, Answer),
+    Respond(Requester, ApiAnswer),
     /// Changes the list of streams and consumers, as the meta leader.
     ProposeMeta(MetaCommand),
     /// Asks the meta leader to change the list of streams and consumers.

@@ -6,7 +6,7 @@ use crate::jetstream::api::Endpoint;
 use crate::kernel::{ProcId, Time};
 use crate::nats::api::response::{SUBJECTS_LIMIT, StreamInfoResponse};
 use crate::nats::api::{ConsumerInfo, StreamInfo, StreamInfoRequest, StreamState, add_version};
-use crate::server::answer::{Answer, answer, page};
+use crate::server::answer::{ApiAnswer, answer, page};
 use crate::server::cluster::{Asset, Cluster};
 
 use super::{HostedConsumer, HostedStream};
@@ -51,7 +51,7 @@ impl HostedStream {
         endpoint: Endpoint<'_>,
         request: &StreamInfoRequest,
         asker: ProcId,
-    ) -> Answer {
+    ) -> ApiAnswer {
         let mut info = self.info(now, cluster);
         info.alternates = cluster.alternates(&self.name, asker);
         let store = self.stream.store();

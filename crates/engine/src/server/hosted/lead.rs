@@ -10,14 +10,14 @@ use crate::nats::api::{StreamAdvisory, StreamConfig};
 use crate::server::answer::answer;
 use crate::server::cluster::{Cluster, without_status};
 use crate::server::meta::Requester;
-use crate::server::router::{Change, Target, resubscribe};
+use crate::server::router::{InterestChange, RouteTarget, resubscribe};
 use crate::server::{Context, Note};
 
 use super::{Effect, Effects, HostedStream, LedStream};
 
 impl HostedStream {
     /// Makes this server the leader. Returns the subscriptions that it needs for that.
-    pub(crate) fn lead(&mut self) -> Vec<Change> {
+    pub(crate) fn lead(&mut self) -> Vec<InterestChange> {
         self.leading = true;
         self.is_readable = true;
         self.leader = Leader::default();
@@ -54,12 +54,12 @@ impl HostedStream {
         }
     }
 
-    fn target(&self) -> Target {
-        Target::Stream(Arc::clone(&self.name))
+    fn target(&self) -> RouteTarget {
+        RouteTarget::Stream(Arc::clone(&self.name))
     }
 
     /// Subscribes to the subjects of the stream, and unsubscribes from those it no longer has.
-    pub(crate) fn subscribe(&mut self) -> Vec<Change> {
+    pub(crate) fn subscribe(&mut self) -> Vec<InterestChange> {
         let subjects = self.stream.config().subjects.iter();
         let wanted: Vec<Subject> = subjects.map(|subject| subject.as_str().into()).collect();
         let had = std::mem::replace(&mut self.subscribed, wanted);

@@ -7,12 +7,12 @@ use std::collections::VecDeque;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use crate::jetstream::sourcing::{Kind, Owner, Phase, Sourcing, Start, Tick, source_id};
+use crate::jetstream::sourcing::{Owner, Phase, Sourcing, SourcingKind, Start, Tick, source_id};
 use crate::jetstream::stream::Stream;
 use crate::kernel::Time;
 use crate::nats::api::{SourceInfo, StreamSource};
 use crate::nats::{Message, Subject};
-use crate::server::router::{Target, resubscribe};
+use crate::server::router::{RouteTarget, resubscribe};
 use crate::server::timer::{DeadlineTimer, arm, disarm};
 use crate::server::{Account, Context, Note, SourcingNote, Timer};
 
@@ -53,9 +53,9 @@ pub(super) fn note_sourcing(stream: &Arc<str>, sourcing: &Sourcing, what: Sourci
 }
 
 /// Returns the mirror and the sources that a stream is configured with.
-fn configured(stream: &Stream) -> impl Iterator<Item = (Kind, &StreamSource)> {
-    let mirror = stream.config().mirror.iter().map(|mirror| (Kind::Mirror, mirror));
-    mirror.chain(stream.config().sources.iter().map(|source| (Kind::Source, source)))
+fn configured(stream: &Stream) -> impl Iterator<Item = (SourcingKind, &StreamSource)> {
+    let mirror = stream.config().mirror.iter().map(|mirror| (SourcingKind::Mirror, mirror));
+    mirror.chain(stream.config().sources.iter().map(|source| (SourcingKind::Source, source)))
 }
 
 impl Deref for Sourcings {
@@ -90,8 +90,8 @@ impl Sourcings {
         let mut sources = Vec::new();
         for HostedSourcing { sourcing, .. } in self.iter() {
             match sourcing.kind() {
-                Kind::Mirror => mirror = Some(sourcing.info(now, 0)),
-                Kind::Source => {
+                SourcingKind::Mirror => mirror = Some(sourcing.info(now, 0)),
+                SourcingKind::Source => {
                     let seq = stream.position(sourcing.id()).map_or(0, |at| at.seq);
                     sources.push(sourcing.info(now, seq));
                 }
@@ -100,8 +100,8 @@ impl Sourcings {
         (mirror, sources)
     }
 
-    fn target(&self, id: &Arc<str>) -> Target {
-        Target::Sourcing(Arc::clone(&self.of), Arc::clone(id))
+    fn target(&self, id: &Arc<str>) -> RouteTarget {
+        RouteTarget::Sourcing(Arc::clone(&self.of), Arc::clone(id))
     }
 
     /// Ends the mirror or all sources. `for_good`: no other server will continue them.
@@ -280,11 +280,11 @@ impl Sourcings {
             return;
         };
         let start = match sourcing.kind() {
-            Kind::Mirror => stream.mirror_start(sourcing.source()),
-            Kind::Source if sourcing.is_origin_recreated() => {
+            SourcingKind::Mirror => stream.mirror_start(sourcing.source()),
+            SourcingKind::Source if sourcing.is_origin_recreated() => {
                 stream.source_start(sourcing.source(), true)
             }
-            Kind::Source => {
+            SourcingKind::Source => {
                 let known = stream.position(id);
                 if let Some(position) = known {
                     sourcing.set_identity(&position.identity);

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::sourcing::{Incoming, Kind, Phase, Received, ResponseOutcome};
+use crate::jetstream::sourcing::{Incoming, Phase, Received, ResponseOutcome, SourcingKind};
 use crate::jetstream::stream::{Arrival, StreamCommand};
 use crate::nats::Message;
 use crate::server::cluster::Cluster;
@@ -70,8 +70,10 @@ impl LedStream<'_> {
         let domain = cluster.domain();
         let arrival = Arrival { now, replicated: next_index.is_some(), domain, wanted: &wanted };
         let decision = match sourcing.kind() {
-            Kind::Mirror => stream.check_mirrored(leader, incoming, arrival, cx.rng()).map(Some),
-            Kind::Source => stream.check_sourced(leader, incoming, arrival, cx.rng()),
+            SourcingKind::Mirror => {
+                stream.check_mirrored(leader, incoming, arrival, cx.rng()).map(Some)
+            }
+            SourcingKind::Source => stream.check_sourced(leader, incoming, arrival, cx.rng()),
         };
         let seq = incoming.seq;
         let what = match &decision {
@@ -122,7 +124,7 @@ impl Sourcings {
             ResponseOutcome::Following { consumer, after } => {
                 // A mirror skips the sequences up to `after`: the origin no longer has those messages, or was
                 // not asked for them.
-                let skips = hosted.sourcing.kind() == Kind::Mirror && after > last_seq;
+                let skips = hosted.sourcing.kind() == SourcingKind::Mirror && after > last_seq;
                 (SourcingNote::Following { consumer, after }, skips.then_some(after))
             }
         };

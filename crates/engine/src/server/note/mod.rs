@@ -11,7 +11,7 @@ use crate::kernel::{Digest, Fold, ProcId};
 use crate::nats::Subject;
 use crate::nats::api::{ApiError, Limit, StreamSource};
 
-use crate::jetstream::sourcing::Kind;
+use crate::jetstream::sourcing::SourcingKind;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Replacement};
 
@@ -217,7 +217,7 @@ pub enum Note {
         /// Its configuration.
         source: Arc<StreamSource>,
         /// Its kind: mirror or source.
-        kind: Kind,
+        kind: SourcingKind,
         /// The event.
         what: SourcingNote,
     },

@@ -13,7 +13,7 @@ use crate::nats::{Headers, Message, NO_RESPONDERS, Subject};
 
 use super::domain::subject_without_domain;
 use super::stream_traces::TOO_LARGE;
-use super::{Change, Context, InterestKey, Target, Timer};
+use super::{Context, InterestChange, InterestKey, RouteTarget, Timer};
 use crate::server::{Frame, Note, ServerConfig};
 
 /// The number of closed connections that a server remembers (nats-server: 10,000).
@@ -69,9 +69,9 @@ pub struct ClientSub {
 }
 
 impl ClientSub {
-    fn end(&self, conn: ConnId, sid: &Sid) -> Change {
+    fn end(&self, conn: ConnId, sid: &Sid) -> InterestChange {
         let key = InterestKey { subject: Arc::clone(&self.subject), queue: self.queue.clone() };
-        Change::Unsubscribe(key, Target::Client(conn, Arc::clone(sid)))
+        InterestChange::Unsubscribe(key, RouteTarget::Client(conn, Arc::clone(sid)))
     }
 }
 
@@ -160,7 +160,7 @@ impl Clients {
         cx.set_timer(self.config.settings.ping_interval, Timer::Ping(conn));
     }
 
-    pub(super) fn closed(&mut self, now: Time, conn: ConnId) -> Vec<Change> {
+    pub(super) fn closed(&mut self, now: Time, conn: ConnId) -> Vec<InterestChange> {
         let Some(client) = self.all.remove(&conn) else { return Vec::new() };
         let changes = client.subs.iter().map(|(sid, sub)| sub.end(conn, sid)).collect();
         self.recently_closed.push_back((now, Arc::new(client)));
@@ -171,7 +171,7 @@ impl Clients {
     }
 
     /// Closes a client's connection.
-    pub(crate) fn disconnect(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
+    pub(crate) fn disconnect(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<InterestChange> {
         cx.close(conn);
         self.closed(cx.now(), conn)
     }
@@ -231,7 +231,7 @@ impl Clients {
         cx: &mut Context<'_>,
         conn: ConnId,
         op: ClientOp,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         let Some(client) = self.all.get_mut(&conn) else { return Vec::new() };
         client.pings_out = 0;
         if !matches!(op, ClientOp::Ping | ClientOp::Pong) {
@@ -276,7 +276,7 @@ impl Clients {
                 let key = InterestKey { subject: Arc::clone(&subject), queue: queue.clone() };
                 let sub = ClientSub { subject, queue, max: None, delivered: 0 };
                 client.subs.insert(Arc::clone(&sid), sub);
-                return vec![Change::Subscribe(key, Target::Client(conn, sid))];
+                return vec![InterestChange::Subscribe(key, RouteTarget::Client(conn, sid))];
             }
             ClientOp::Unsub { sid, max } => {
                 if verbose {
@@ -341,7 +341,7 @@ impl Clients {
         cx: &mut Context<'_>,
         conn: ConnId,
         violation: &Violation,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         if let Some(error) = &violation.error {
             send_error(cx, conn, error);
         }
@@ -371,7 +371,7 @@ impl Clients {
         conn: ConnId,
         sid: &Sid,
         message: &Message,
-    ) -> Option<Vec<Change>> {
+    ) -> Option<Vec<InterestChange>> {
         let client = self.all.get_mut(&conn)?;
         let sub = client.subs.get_mut(sid)?;
         self.step_deliveries += 1;
@@ -411,7 +411,7 @@ impl ClientConn {
         Ok(())
     }
 
-    fn unsubscribe(&mut self, conn: ConnId, sid: &Sid) -> Vec<Change> {
+    fn unsubscribe(&mut self, conn: ConnId, sid: &Sid) -> Vec<InterestChange> {
         self.subs.remove(sid).map(|sub| sub.end(conn, sid)).into_iter().collect()
     }
 }

@@ -12,7 +12,7 @@ use crate::nats::subject::is_literal;
 use crate::nats::{Message, Subject};
 use crate::server::{Frame, GatewayOp};
 
-use super::{Change, Context, InterestKey, Router, Target, Timer};
+use super::{Context, InterestChange, InterestKey, RouteTarget, Router, Timer};
 
 /// The time for which a reply finds its way to another cluster whose interest is not known (nats-server: 2
 /// s).
@@ -65,8 +65,11 @@ impl Router {
         &self,
         InterestKey { subject, queue }: &InterestKey,
     ) -> u32 {
-        let clusters =
-            self.config.gateways.iter().map(|remote| Target::Gateway(Arc::clone(&remote.cluster)));
+        let clusters = self
+            .config
+            .gateways
+            .iter()
+            .map(|remote| RouteTarget::Gateway(Arc::clone(&remote.cluster)));
         clusters
             .map(|target| u32::from(self.interest.contains(subject, queue.as_deref(), &target)))
             .sum()
@@ -74,7 +77,7 @@ impl Router {
 
     /// Returns whether the reply subject of a message has a subscriber on this side of the gateways.
     pub(super) fn awaits_reply(&self, message: &Message) -> bool {
-        let is_here = |target: &Target| !matches!(target, Target::Gateway(_));
+        let is_here = |target: &RouteTarget| !matches!(target, RouteTarget::Gateway(_));
         message
             .reply
             .as_ref()
@@ -88,19 +91,23 @@ impl Router {
         cx: &mut Context<'_>,
         reply: &Subject,
         cluster: &Arc<str>,
-    ) -> Option<Change> {
-        let target = Target::Gateway(Arc::clone(cluster));
+    ) -> Option<InterestChange> {
+        let target = RouteTarget::Gateway(Arc::clone(cluster));
         if !is_literal(reply) || self.interest.look_up(reply).plain.contains(&target) {
             return None;
         }
         self.routes.gateways.replies.push_back((Arc::clone(reply), Arc::clone(cluster)));
         cx.set_timer(REPLY_WINDOW, Timer::ReplyWindow);
-        Some(Change::Gateway(InterestKey::plain(Arc::clone(reply)), Arc::clone(cluster), true))
+        Some(InterestChange::Gateway(
+            InterestKey::plain(Arc::clone(reply)),
+            Arc::clone(cluster),
+            true,
+        ))
     }
 
     /// Ends the oldest interest that [`Self::expect_reply`] began.
-    pub(crate) fn end_reply_window(&mut self) -> Option<Change> {
+    pub(crate) fn end_reply_window(&mut self) -> Option<InterestChange> {
         let (reply, cluster) = self.routes.gateways.replies.pop_front()?;
-        Some(Change::Gateway(InterestKey::plain(reply), cluster, false))
+        Some(InterestChange::Gateway(InterestKey::plain(reply), cluster, false))
     }
 }

@@ -10,7 +10,7 @@ use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::Subject;
 use crate::server::{Frame, GATEWAY_PORT, GatewayOp, Note, Relayed, RouteOp};
 
-use super::{Change, Context, GATEWAY_PING, InterestKey, Router, Timer};
+use super::{Context, GATEWAY_PING, InterestChange, InterestKey, Router, Timer};
 
 /// The delay before a cluster is dialled again (nats-server: 1 s).
 const GATEWAY_RETRY: Span = Span::secs(1);
@@ -202,7 +202,7 @@ impl Router {
         &mut self,
         cx: &mut Context<'_>,
         conn: ConnId,
-    ) -> Option<Vec<Change>> {
+    ) -> Option<Vec<InterestChange>> {
         let gateways = &mut self.routes.gateways;
         if let Some((cluster, untried)) = gateways.end_dial(conn) {
             self.dial_one_of(cx, cluster, untried);
@@ -219,7 +219,7 @@ impl Router {
             self.routes.disconnected(cx.now(), server);
         }
         self.dial_one_of(cx, Arc::clone(&cluster), Vec::new());
-        let end = |key| Change::Gateway(key, Arc::clone(&cluster), false);
+        let end = |key| InterestChange::Gateway(key, Arc::clone(&cluster), false);
         Some(out.interest.into_iter().map(end).collect())
     }
 
@@ -237,19 +237,19 @@ impl Router {
         conn: ConnId,
         peer: ProcId,
         op: GatewayOp,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         let cluster = Arc::clone(self.config.cluster_of(peer));
         match (op, self.routes.gateways.outbound.get_mut(&cluster)) {
             (GatewayOp::Sub { subject, queue }, Some(out)) => {
                 let key = InterestKey { subject, queue };
                 if out.interest.insert(key.clone()) {
-                    return vec![Change::Gateway(key, cluster, true)];
+                    return vec![InterestChange::Gateway(key, cluster, true)];
                 }
             }
             (GatewayOp::Unsub { subject, queue }, Some(out)) => {
                 let key = InterestKey { subject, queue };
                 if out.interest.remove(&key) {
-                    return vec![Change::Gateway(key, cluster, false)];
+                    return vec![InterestChange::Gateway(key, cluster, false)];
                 }
             }
             (GatewayOp::Servers { connected, stopped }, Some(out)) => {

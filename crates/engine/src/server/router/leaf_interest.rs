@@ -12,7 +12,7 @@ use crate::server::{Frame, LeafOp, RouteOp};
 
 use super::domain::{DOMAIN_QUEUE, LOOP_PREFIX};
 use super::leafs::Leaf;
-use super::{Context, InterestKey, Router, Target};
+use super::{Context, InterestKey, RouteTarget, Router};
 
 impl Router {
     /// Returns the weight of an interest for the other side of a leaf connection: the number of members of
@@ -104,7 +104,7 @@ impl Router {
         .unwrap_or(0);
         let cluster = Arc::clone(&leaf.cluster);
         let is_spoke = leaf.leads_to_hub();
-        let target = Target::Leaf(conn);
+        let target = RouteTarget::Leaf(conn);
         self.interest.change(&key.subject, key.queue.as_deref(), &target, before, weight);
         if !is_spoke {
             // The interest of another cluster's leaf nodes here concerns the other servers of this cluster.

@@ -11,7 +11,7 @@ use crate::nats::Subject;
 use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, Note};
 
 use super::domain::LeafFilter;
-use super::{Change, Context, InterestKey, Router, Timer};
+use super::{Context, InterestChange, InterestKey, Router, Timer};
 
 /// The delay before a lost leaf connection is dialled again.
 const LEAF_RETRY: Span = Span::secs(1);
@@ -151,7 +151,7 @@ impl Router {
         &mut self,
         cx: &mut Context<'_>,
         conn: ConnId,
-    ) -> Option<Vec<Change>> {
+    ) -> Option<Vec<InterestChange>> {
         let dialled = self.dialling.iter_mut().find(|(_, dialling)| dialling.conn == Some(conn));
         if let Some((n, dialling)) = dialled {
             dialling.conn = None;
@@ -162,10 +162,10 @@ impl Router {
     }
 
     /// Returns the changes that remove all interest behind a leaf connection, and the connection itself.
-    fn forget_leaf(&self, conn: ConnId, retry: Span) -> Vec<Change> {
+    fn forget_leaf(&self, conn: ConnId, retry: Span) -> Vec<InterestChange> {
         let Some(leaf) = self.leafs.get(&conn) else { return Vec::new() };
-        let interest = leaf.interest.keys().map(|key| Change::Leaf(conn, key.clone(), 0));
-        interest.chain([Change::LeafGone(conn, retry)]).collect()
+        let interest = leaf.interest.keys().map(|key| InterestChange::Leaf(conn, key.clone(), 0));
+        interest.chain([InterestChange::LeafGone(conn, retry)]).collect()
     }
 
     /// Removes a leaf connection; a leaf dials again after this delay.
@@ -178,7 +178,7 @@ impl Router {
         }
     }
 
-    fn close_leaf(&self, cx: &mut Context<'_>, conn: ConnId, retry: Span) -> Vec<Change> {
+    fn close_leaf(&self, cx: &mut Context<'_>, conn: ConnId, retry: Span) -> Vec<InterestChange> {
         cx.close(conn);
         self.forget_leaf(conn, retry)
     }
@@ -197,17 +197,17 @@ impl Router {
         cx: &mut Context<'_>,
         conn: ConnId,
         op: LeafOp,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         match op {
             LeafOp::Info(info) | LeafOp::Connect(info) => self.on_leaf_introduced(cx, conn, &info),
             LeafOp::Sub { subject, .. } if subject == self.loop_subject() => {
                 self.on_loop_found(cx, conn)
             }
             LeafOp::Sub { subject, queue, weight } => {
-                vec![Change::Leaf(conn, InterestKey { subject, queue }, weight)]
+                vec![InterestChange::Leaf(conn, InterestKey { subject, queue }, weight)]
             }
             LeafOp::Unsub { subject, queue } => {
-                vec![Change::Leaf(conn, InterestKey { subject, queue }, 0)]
+                vec![InterestChange::Leaf(conn, InterestKey { subject, queue }, 0)]
             }
             LeafOp::Err(_) => self.close_leaf(cx, conn, LOOP_RETRY),
             LeafOp::Ping => {
@@ -224,7 +224,7 @@ impl Router {
         cx: &mut Context<'_>,
         conn: ConnId,
         info: &LeafInfo,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         let config = Arc::clone(&self.config);
         let Some(leaf) = self.leafs.get_mut(&conn) else { return Vec::new() };
         let remote = leaf.remote.and_then(|n| config.leafs.get(n));
@@ -247,12 +247,12 @@ impl Router {
                 changes = self.close_leaf(cx, old, LEAF_RETRY);
             }
         }
-        changes.push(Change::LeafReady(conn));
+        changes.push(InterestChange::LeafReady(conn));
         changes
     }
 
     /// Closes a leaf connection over which this server's own interest has come back: the links form a loop.
-    fn on_loop_found(&self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
+    fn on_loop_found(&self, cx: &mut Context<'_>, conn: ConnId) -> Vec<InterestChange> {
         let Some(leaf) = self.leafs.get(&conn) else { return Vec::new() };
         // The note is also the cause of the changes that this returns.
         cx.note_as_cause(Note::LoopFound { peer: leaf.peer });

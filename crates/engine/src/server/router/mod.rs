@@ -1,8 +1,8 @@
 //! The router: the connections of a server, the interest behind them, and the recipients of messages.
 //!
 //! It sends frames, but calls no other part of the server. An operation that changes the interest returns
-//! [`Change`]s. The server passes them back to [`Router::apply`] one by one, because streams and consumers
-//! may react to each.
+//! [`InterestChange`]s. The server passes them back to [`Router::apply`] one by one, because streams and
+//! consumers may react to each.
 
 mod clients;
 mod domain;
@@ -39,7 +39,7 @@ pub use domain::DOMAIN_QUEUE;
 pub(super) use domain::subject_without_domain;
 pub use gateways::GatewayView;
 pub use leafs::LeafView;
-pub(super) use origin::Origin;
+pub(super) use origin::MessageOrigin;
 pub(super) use routing::Address;
 pub(super) use trace::{Trace, Traced};
 pub use uplink::Uplink;
@@ -75,7 +75,7 @@ impl InterestKey {
 
 /// A recipient of messages.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Target {
+pub(crate) enum RouteTarget {
     /// A subscription of a client.
     Client(ConnId, Sid),
     /// A stream that stores them, led here.
@@ -98,7 +98,7 @@ pub(crate) enum Target {
     Gateway(Arc<str>),
 }
 
-impl Target {
+impl RouteTarget {
     /// Returns whether it is at the other end of a leaf link.
     const fn is_leaf(&self) -> bool {
         matches!(self, Self::Leaf(_) | Self::RouteLeaf(..))
@@ -107,13 +107,13 @@ impl Target {
 
 /// A change of the interest, or of the connections that it depends on.
 #[derive(Debug, Clone)]
-pub(crate) enum Change {
+pub(crate) enum InterestChange {
     /// A recipient on this server subscribes.
-    Subscribe(InterestKey, Target),
+    Subscribe(InterestKey, RouteTarget),
     /// A recipient on this server unsubscribes.
-    Unsubscribe(InterestKey, Target),
+    Unsubscribe(InterestKey, RouteTarget),
     /// The weight of an interest behind a route changes from the first number to the second.
-    Route(InterestKey, Target, u32, u32),
+    Route(InterestKey, RouteTarget, u32, u32),
     /// A route is ready for use.
     RouteReady(ConnId, ProcId),
     /// The interest behind a closed route is forgotten.
@@ -133,14 +133,14 @@ pub(super) fn resubscribe(
     had: &[Subject],
     wanted: &[Subject],
     queue: Option<&Subject>,
-    target: &Target,
-) -> Vec<Change> {
+    target: &RouteTarget,
+) -> Vec<InterestChange> {
     let key =
         |subject: &Subject| InterestKey { subject: Arc::clone(subject), queue: queue.cloned() };
     let gone = had.iter().filter(|subject| !wanted.contains(subject));
-    let gone = gone.map(|subject| Change::Unsubscribe(key(subject), target.clone()));
+    let gone = gone.map(|subject| InterestChange::Unsubscribe(key(subject), target.clone()));
     let new = wanted.iter().filter(|subject| !had.contains(subject));
-    gone.chain(new.map(|subject| Change::Subscribe(key(subject), target.clone()))).collect()
+    gone.chain(new.map(|subject| InterestChange::Subscribe(key(subject), target.clone()))).collect()
 }
 
 /// The connections of a server, and the interest behind them.
@@ -154,7 +154,7 @@ pub struct Router {
     leafs: BTreeMap<ConnId, leafs::Leaf>,
     /// The hubs that are being dialled.
     dialling: BTreeMap<usize, leafs::HubDial>,
-    interest: Interest<Target>,
+    interest: Interest<RouteTarget>,
     /// The interest of this server's own clients and streams, as sent to the other servers.
     local: BTreeMap<InterestKey, u32>,
     /// Traces of messages that wait for streams.
@@ -209,7 +209,7 @@ impl Router {
     }
 
     /// Returns the interest of everybody this server knows.
-    pub(super) fn interest(&self) -> &Interest<Target> {
+    pub(super) fn interest(&self) -> &Interest<RouteTarget> {
         &self.interest
     }
 
@@ -224,12 +224,12 @@ impl Router {
     }
 
     /// Returns the server that handles a message for `target` next, unless a client does.
-    fn server_of(&self, target: &Target) -> Option<ProcId> {
+    fn server_of(&self, target: &RouteTarget) -> Option<ProcId> {
         match target {
-            Target::Client(..) => None,
-            Target::Route(peer) | Target::RouteLeaf(peer, _) => Some(*peer),
-            Target::Leaf(conn) => Some(self.leafs.get(conn)?.peer),
-            Target::Gateway(cluster) => Some(self.routes.gateways.outbound.get(cluster)?.peer),
+            RouteTarget::Client(..) => None,
+            RouteTarget::Route(peer) | RouteTarget::RouteLeaf(peer, _) => Some(*peer),
+            RouteTarget::Leaf(conn) => Some(self.leafs.get(conn)?.peer),
+            RouteTarget::Gateway(cluster) => Some(self.routes.gateways.outbound.get(cluster)?.peer),
             _ => Some(self.config.me),
         }
     }
@@ -248,7 +248,7 @@ impl Router {
         peer: ProcId,
         port: Port,
         dialled: bool,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         match port {
             ROUTE_PORT => return self.routes.opened(cx, conn, peer),
             LEAF_PORT => self.on_leaf_opened(cx, conn, peer, dialled),
@@ -265,7 +265,7 @@ impl Router {
         cx: &mut Context<'_>,
         conn: ConnId,
         peer: ProcId,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         if self.clients.contains_key(&conn) {
             return self.clients.closed(cx.now(), conn);
         }
@@ -302,7 +302,7 @@ impl Router {
     }
 
     /// Pings a silent peer, or closes the connection after too many unanswered pings.
-    pub(super) fn ping(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
+    pub(super) fn ping(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<InterestChange> {
         let settings = &self.config.settings;
         let (pings_out, max_pings_out, frame, interval) = if let Some(client) =
             self.clients.all.get_mut(&conn)
@@ -329,7 +329,7 @@ impl Router {
     }
 
     /// Closes a connection whose other end is silent.
-    fn close_stale(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<Change> {
+    fn close_stale(&mut self, cx: &mut Context<'_>, conn: ConnId) -> Vec<InterestChange> {
         if self.clients.contains_key(&conn) {
             cx.send(conn, Frame::Server(ServerOp::Err("Stale Connection".into())));
         }
@@ -344,48 +344,48 @@ impl Router {
     pub(super) fn apply(
         &mut self,
         cx: &mut Context<'_>,
-        change: Change,
+        change: InterestChange,
     ) -> Option<(Subject, bool)> {
         let (key, has_grown_at_leaf) = match change {
-            Change::Subscribe(key, target) => {
+            InterestChange::Subscribe(key, target) => {
                 self.subscribe(cx, &key, target);
                 (key, false)
             }
-            Change::Unsubscribe(key, target) => {
+            InterestChange::Unsubscribe(key, target) => {
                 self.unsubscribe(cx, &key, &target)?;
                 (key, false)
             }
-            Change::Route(key, target, before, weight) => {
+            InterestChange::Route(key, target, before, weight) => {
                 self.interest.change(&key.subject, key.queue.as_deref(), &target, before, weight);
                 self.broadcast_leaf_interest(cx, &key);
                 self.broadcast_gateway_interest(cx, &key);
                 (key, false)
             }
-            Change::Gateway(key, cluster, begins) => {
+            InterestChange::Gateway(key, cluster, begins) => {
                 let before = u32::from(!begins);
                 let after = u32::from(begins);
-                let target = Target::Gateway(cluster);
+                let target = RouteTarget::Gateway(cluster);
                 self.interest.change(&key.subject, key.queue.as_deref(), &target, before, after);
                 self.broadcast_leaf_interest(cx, &key);
                 (key, false)
             }
-            Change::Leaf(conn, key, weight) => {
+            InterestChange::Leaf(conn, key, weight) => {
                 let has_grown_at_leaf = self.set_leaf_interest(cx, conn, &key, weight)?;
                 (key, has_grown_at_leaf)
             }
-            Change::RouteReady(conn, peer) => {
+            InterestChange::RouteReady(conn, peer) => {
                 self.begin_route(cx, conn, peer);
                 return None;
             }
-            Change::RouteGone(peer) => {
+            InterestChange::RouteGone(peer) => {
                 self.end_route(cx, peer);
                 return None;
             }
-            Change::LeafReady(conn) => {
+            InterestChange::LeafReady(conn) => {
                 self.send_all_leaf_interest(cx, conn);
                 return None;
             }
-            Change::LeafGone(conn, retry) => {
+            InterestChange::LeafGone(conn, retry) => {
                 self.end_leaf(cx, conn, retry);
                 return None;
             }
@@ -394,7 +394,7 @@ impl Router {
     }
 
     /// Adds the interest of a recipient on this server.
-    fn subscribe(&mut self, cx: &mut Context<'_>, key: &InterestKey, target: Target) {
+    fn subscribe(&mut self, cx: &mut Context<'_>, key: &InterestKey, target: RouteTarget) {
         let InterestKey { subject, queue } = key;
         self.interest.insert(subject, queue.as_deref(), target);
         let count = self.local.entry(key.clone()).or_default();
@@ -411,7 +411,7 @@ impl Router {
         &mut self,
         cx: &mut Context<'_>,
         key: &InterestKey,
-        target: &Target,
+        target: &RouteTarget,
     ) -> Option<()> {
         let InterestKey { subject, queue } = key;
         if !self.interest.remove(subject, queue.as_deref(), target) {

@@ -7,7 +7,7 @@ use crate::nats::Subject;
 
 /// The origin of a message.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Origin<'a> {
+pub(crate) enum MessageOrigin<'a> {
     /// A client of this server.
     Client {
         conn: ConnId,
@@ -65,7 +65,7 @@ pub(super) struct Selection<'a> {
     pub(super) plain: bool,
 }
 
-impl<'a> Origin<'a> {
+impl<'a> MessageOrigin<'a> {
     /// Returns the connection of the client, if it is one.
     pub(crate) fn conn(self) -> Option<ConnId> {
         match self {

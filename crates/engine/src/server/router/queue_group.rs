@@ -3,21 +3,23 @@
 use crate::kernel::Rng;
 use crate::server::GatewayRemote;
 
-use super::{Origin, Target};
+use super::{MessageOrigin, RouteTarget};
 
 /// Returns the sorted members of a queue group in two parts: those of this cluster and its leaves, and the
 /// other clusters of the super-cluster that have members.
-pub(super) fn split(members: &[Target]) -> (&[Target], &[Target]) {
-    members.split_at(members.partition_point(|member| !matches!(member, Target::Gateway(_))))
+pub(super) fn split(members: &[RouteTarget]) -> (&[RouteTarget], &[RouteTarget]) {
+    members.split_at(members.partition_point(|member| !matches!(member, RouteTarget::Gateway(_))))
 }
 
 /// Returns the nearest of the other clusters that have members of a queue group.
 pub(super) fn nearest<'a>(
-    clusters: &'a [Target],
+    clusters: &'a [RouteTarget],
     by_distance: &[GatewayRemote],
-) -> Option<&'a Target> {
+) -> Option<&'a RouteTarget> {
     by_distance.iter().find_map(|remote| {
-        clusters.iter().find(|one| matches!(one, Target::Gateway(name) if *name == remote.cluster))
+        clusters
+            .iter()
+            .find(|one| matches!(one, RouteTarget::Gateway(name) if *name == remote.cluster))
     })
 }
 
@@ -29,16 +31,16 @@ pub(super) fn nearest<'a>(
 /// members here and two at a leaf, one gets three quarters. Which one depends on the order in the real
 /// server's list; here it is the member with the oldest connection.
 pub(super) fn choose<'a>(
-    members: &'a [Target],
-    origin: Origin<'_>,
+    members: &'a [RouteTarget],
+    origin: MessageOrigin<'_>,
     rng: &mut Rng,
-    may_route: impl Fn(&Target) -> bool,
-) -> Option<&'a Target> {
-    let is_eligible = |member: &&Target| may_route(member);
-    if matches!(origin, Origin::Route { .. }) {
+    may_route: impl Fn(&RouteTarget) -> bool,
+) -> Option<&'a RouteTarget> {
+    let is_eligible = |member: &&RouteTarget| may_route(member);
+    if matches!(origin, MessageOrigin::Route { .. }) {
         // The sending server has chosen this server for the members connected here, so those come before
         // members at leaves.
-        let here: Vec<&Target> =
+        let here: Vec<&RouteTarget> =
             members.iter().filter(is_eligible).filter(|member| !member.is_leaf()).collect();
         if !here.is_empty() {
             return here.get(rng.below(here.len() as u64) as usize).copied();
@@ -58,18 +60,22 @@ mod tests {
     use super::*;
     use crate::kernel::{ConnId, ProcId};
 
-    const SENDER: Origin<'_> = Origin::Client { conn: ConnId(9), echo: true };
-    const ROUTE: Origin<'_> =
-        Origin::Route { from: ProcId(9), queues: &[], plain: false, leaf: None };
+    const SENDER: MessageOrigin<'_> = MessageOrigin::Client { conn: ConnId(9), echo: true };
+    const ROUTE: MessageOrigin<'_> =
+        MessageOrigin::Route { from: ProcId(9), queues: &[], plain: false, leaf: None };
 
-    fn client(conn: u64) -> Target {
-        Target::Client(ConnId(conn), "1".into())
+    fn client(conn: u64) -> RouteTarget {
+        RouteTarget::Client(ConnId(conn), "1".into())
     }
 
     /// Returns how many of 4,000 messages each member gets.
-    fn shares(members: &[Target], origin: Origin<'_>, ineligible: &[Target]) -> Vec<(Target, u32)> {
+    fn shares(
+        members: &[RouteTarget],
+        origin: MessageOrigin<'_>,
+        ineligible: &[RouteTarget],
+    ) -> Vec<(RouteTarget, u32)> {
         let mut rng = Rng::new(1);
-        let mut shares: Vec<(Target, u32)> = Vec::new();
+        let mut shares: Vec<(RouteTarget, u32)> = Vec::new();
         for _ in 0..4_000 {
             let chosen = choose(members, origin, &mut rng, |member| !ineligible.contains(member));
             let Some(chosen) = chosen else { continue };
@@ -83,10 +89,11 @@ mod tests {
     }
 
     #[track_caller]
-    fn assert_shares(shares: &[(Target, u32)], expected: &[(Target, u32)]) {
-        let close = |((member, got), (other, wanted)): (&(Target, u32), &(Target, u32))| {
-            member == other && got.abs_diff(*wanted) < 150
-        };
+    fn assert_shares(shares: &[(RouteTarget, u32)], expected: &[(RouteTarget, u32)]) {
+        let close =
+            |((member, got), (other, wanted)): (&(RouteTarget, u32), &(RouteTarget, u32))| {
+                member == other && got.abs_diff(*wanted) < 150
+            };
         let are_all_close =
             shares.len() == expected.len() && shares.iter().zip(expected).all(close);
         assert!(are_all_close, "{shares:?}, not about {expected:?}");
@@ -94,11 +101,11 @@ mod tests {
 
     #[test]
     fn the_share_of_a_leaf_goes_to_one_member_here() {
-        let leaf = Target::Leaf(ConnId(5));
+        let leaf = RouteTarget::Leaf(ConnId(5));
         let members = [client(1), client(2), leaf.clone(), leaf.clone()];
         assert_shares(&shares(&members, SENDER, &[]), &[(client(1), 3_000), (client(2), 1_000)]);
         assert_shares(
-            &shares(&members, Origin::Consumer, &[]),
+            &shares(&members, MessageOrigin::Consumer, &[]),
             &[(client(1), 3_000), (client(2), 1_000)],
         );
         // Messages from another server are shared evenly.
@@ -109,8 +116,8 @@ mod tests {
 
     #[test]
     fn the_share_of_a_sender_without_echo_goes_to_one_other_member() {
-        let members = [client(1), client(2), client(3), Target::Route(ProcId(7))];
-        let route = (Target::Route(ProcId(7)), 1_000);
+        let members = [client(1), client(2), client(3), RouteTarget::Route(ProcId(7))];
+        let route = (RouteTarget::Route(ProcId(7)), 1_000);
         let shares = shares(&members, SENDER, &[client(1)]);
         assert_shares(&shares, &[(client(2), 2_000), (client(3), 1_000), route]);
         assert_eq!(choose(&members, SENDER, &mut Rng::new(1), |_| false), None);

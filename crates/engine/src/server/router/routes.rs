@@ -12,7 +12,7 @@ use crate::server::{Frame, ROUTE_PORT, RouteOp};
 
 use super::gateways::Gateways;
 use super::peers::Disconnection;
-use super::{Change, Context, InterestKey, ROUTE_PING, Router, Target, Timer};
+use super::{Context, InterestChange, InterestKey, ROUTE_PING, RouteTarget, Router, Timer};
 
 /// The delay before a lost route is dialled again.
 const ROUTE_RETRY: Span = Span::secs(1);
@@ -72,7 +72,7 @@ impl Routes {
         cx: &mut Context<'_>,
         conn: ConnId,
         peer: ProcId,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         let mut changes = Vec::new();
         if let Some(existing) = self.all.get(&peer) {
             // Both sides dialled. Both keep the older connection, so they keep the same one.
@@ -83,7 +83,7 @@ impl Routes {
             cx.close(existing.conn);
             changes = self.forget(peer);
         }
-        changes.push(Change::RouteReady(conn, peer));
+        changes.push(InterestChange::RouteReady(conn, peer));
         changes
     }
 
@@ -93,27 +93,29 @@ impl Routes {
         self.all.insert(peer, route);
     }
 
-    pub(super) fn closed(&mut self, conn: ConnId, peer: ProcId) -> Vec<Change> {
+    pub(super) fn closed(&mut self, conn: ConnId, peer: ProcId) -> Vec<InterestChange> {
         let known = self.all.get(&peer).map(|route| route.conn);
         if known.is_some_and(|known| known != conn) {
             return Vec::new();
         }
         let mut changes = self.forget(peer);
-        changes.push(Change::RouteGone(peer));
+        changes.push(InterestChange::RouteGone(peer));
         changes
     }
 
     /// Removes a route. Returns the changes that remove all interest behind it.
-    fn forget(&mut self, peer: ProcId) -> Vec<Change> {
+    fn forget(&mut self, peer: ProcId) -> Vec<InterestChange> {
         let Some(route) = self.all.remove(&peer) else { return Vec::new() };
         let own =
-            route.interest.into_iter().map(|(key, weight)| (key, Target::Route(peer), weight));
+            route.interest.into_iter().map(|(key, weight)| (key, RouteTarget::Route(peer), weight));
         let of_leafs = route.leafs.into_iter().flat_map(|(cluster, interest)| {
-            let target = Target::RouteLeaf(peer, cluster);
+            let target = RouteTarget::RouteLeaf(peer, cluster);
             interest.into_iter().map(move |(key, weight)| (key, target.clone(), weight))
         });
         let interest_behind = own.chain(of_leafs);
-        interest_behind.map(|(key, target, weight)| Change::Route(key, target, weight, 0)).collect()
+        interest_behind
+            .map(|(key, target, weight)| InterestChange::Route(key, target, weight, 0))
+            .collect()
     }
 
     /// Records that a frame has come over a route. Returns the server at its other end.
@@ -129,7 +131,7 @@ impl Routes {
         cx: &mut Context<'_>,
         peer: ProcId,
         op: RouteOp,
-    ) -> Vec<Change> {
+    ) -> Vec<InterestChange> {
         let Some(route) = self.all.get_mut(&peer) else { return Vec::new() };
         let (key, origin, weight) = match op {
             RouteOp::Sub { subject, queue, weight, origin, .. } => {
@@ -145,17 +147,17 @@ impl Routes {
             _ => return Vec::new(),
         };
         let (interest, target) = match origin {
-            None => (&mut route.interest, Target::Route(peer)),
+            None => (&mut route.interest, RouteTarget::Route(peer)),
             Some(cluster) => {
                 let interest = route.leafs.entry(Arc::clone(&cluster)).or_default();
-                (interest, Target::RouteLeaf(peer, cluster))
+                (interest, RouteTarget::RouteLeaf(peer, cluster))
             }
         };
         let before = match weight {
             0 => interest.remove(&key),
             _ => interest.insert(key.clone(), weight),
         };
-        vec![Change::Route(key, target, before.unwrap_or(0), weight)]
+        vec![InterestChange::Route(key, target, before.unwrap_or(0), weight)]
     }
 
     /// Sends to another server of the cluster or super-cluster; without a connection that leads there, the

@@ -15,7 +15,7 @@ use crate::server::{Account, Frame, GatewayOp, LeafOp, Note, RouteOp};
 use super::domain::{DOMAIN_QUEUE, LeafRefusal};
 use super::origin::Selection;
 use super::trace::Traced;
-use super::{Context, Origin, Router, Target, queue_group};
+use super::{Context, MessageOrigin, RouteTarget, Router, queue_group};
 
 /// What another server is to do with a message.
 #[derive(Debug, Default)]
@@ -39,13 +39,15 @@ struct Forwards {
 
 impl Forwards {
     /// Returns the entry for a target at another server; `None` if the target is here.
-    fn entry_for(&mut self, target: &Target) -> Option<&mut Forward> {
+    fn entry_for(&mut self, target: &RouteTarget) -> Option<&mut Forward> {
         match target {
-            Target::Route(peer) | Target::RouteLeaf(peer, _) => {
+            RouteTarget::Route(peer) | RouteTarget::RouteLeaf(peer, _) => {
                 Some(self.routes.entry(*peer).or_default())
             }
-            Target::Leaf(conn) => Some(self.leafs.entry(*conn).or_default()),
-            Target::Gateway(cluster) => Some(self.gateways.entry(Arc::clone(cluster)).or_default()),
+            RouteTarget::Leaf(conn) => Some(self.leafs.entry(*conn).or_default()),
+            RouteTarget::Gateway(cluster) => {
+                Some(self.gateways.entry(Arc::clone(cluster)).or_default())
+            }
             _ => None,
         }
     }
@@ -64,11 +66,11 @@ pub(crate) struct Address {
 /// A message on its way to its recipients.
 #[derive(Debug)]
 pub(crate) struct Routing<'a> {
-    origin: Origin<'a>,
+    origin: MessageOrigin<'a>,
     had_domain_prefix: bool,
     /// The recipients that the forwarding server has chosen, if there is one.
     preselected: Option<Selection<'a>>,
-    interested: Arc<Subscribers<Target>>,
+    interested: Arc<Subscribers<RouteTarget>>,
     /// The index of the next plain subscriber.
     next_plain: usize,
     /// The index of the next queue group.
@@ -80,11 +82,11 @@ pub(crate) struct Routing<'a> {
 
 impl Routing<'_> {
     /// Returns the next recipient on this server.
-    pub(crate) fn next(&mut self, router: &Router, rng: &mut Rng) -> Option<&Target> {
+    pub(crate) fn next(&mut self, router: &Router, rng: &mut Rng) -> Option<&RouteTarget> {
         let Self { origin, had_domain_prefix, preselected, .. } = *self;
         let Self { interested, next_plain, next_queue, refusing_leafs, forwards, .. } = self;
-        let may_route = |target: &Target| match target {
-            Target::Leaf(conn) if refusing_leafs.contains(conn) => false,
+        let may_route = |target: &RouteTarget| match target {
+            RouteTarget::Leaf(conn) if refusing_leafs.contains(conn) => false,
             target => router.may_route(target, origin, had_domain_prefix),
         };
         let plain = if preselected.is_none_or(|selection| selection.plain) {
@@ -107,7 +109,8 @@ impl Routing<'_> {
             if preselected.is_some_and(|selection| !selection.queues.contains(queue)) {
                 continue;
             }
-            let is_eligible = |member: &Target| may_route(member) && !member.is_own_echo(origin);
+            let is_eligible =
+                |member: &RouteTarget| may_route(member) && !member.is_own_echo(origin);
             // Another cluster gets a message only if no member in this one can.
             let (here, in_other_clusters) = queue_group::split(members);
             let member = queue_group::choose(here, origin, rng, is_eligible);
@@ -125,26 +128,28 @@ impl Routing<'_> {
     }
 }
 
-impl Target {
+impl RouteTarget {
     /// Returns whether it is a client that would receive its own message although it has turned `echo` off.
-    pub(crate) fn is_own_echo(&self, origin: Origin<'_>) -> bool {
+    pub(crate) fn is_own_echo(&self, origin: MessageOrigin<'_>) -> bool {
         matches!(
             (self, origin),
-            (Self::Client(to, _), Origin::Client { conn, echo: false }) if *to == conn
+            (Self::Client(to, _), MessageOrigin::Client { conn, echo: false }) if *to == conn
         )
     }
 }
 
 impl Router {
     /// Returns the subject whose subscribers get a message for `to`.
-    pub(crate) fn address(&self, to: &Subject, origin: Origin<'_>) -> Address {
+    pub(crate) fn address(&self, to: &Subject, origin: MessageOrigin<'_>) -> Address {
         let may_strip_domain = match origin {
             // Over a leaf link, only the server that was picked from the queue group `_domain_` handles a
             // request to the domain.
-            Origin::Leaf { queues, .. } => queues.iter().any(|queue| **queue == *DOMAIN_QUEUE),
+            MessageOrigin::Leaf { queues, .. } => {
+                queues.iter().any(|queue| **queue == *DOMAIN_QUEUE)
+            }
             // The domain is not stripped from the server's own messages, so a mirror cannot name its own
             // domain.
-            Origin::Internal => false,
+            MessageOrigin::Internal => false,
             _ => true,
         };
         let mapped = if may_strip_domain { self.without_domain(to) } else { None };
@@ -184,7 +189,7 @@ impl Router {
         cx: &mut Context<'_>,
         server_time: Time,
         Address { subject, had_domain_prefix, .. }: &Address,
-        origin: Origin<'a>,
+        origin: MessageOrigin<'a>,
         msg_trace: &mut Traced,
     ) -> Option<Routing<'a>> {
         let interested = self.interest.matches(subject);
@@ -196,7 +201,7 @@ impl Router {
         let preselected = match origin {
             // The sender has chosen for the subject with the domain prefix; without it, the subscribers are
             // others, so this server chooses again.
-            Origin::Leaf { .. } if *had_domain_prefix => None,
+            MessageOrigin::Leaf { .. } if *had_domain_prefix => None,
             _ => origin.selection(),
         };
         Some(Routing {
@@ -229,20 +234,21 @@ impl Router {
             let account = Account::Global;
             let origin = origin.leaf_cluster().cloned();
             let to = to.cloned();
-            let message = self.with_hop(server_time, msg_trace, &Target::Route(peer), message);
+            let message = self.with_hop(server_time, msg_trace, &RouteTarget::Route(peer), message);
             let reply_to = reply_to.cloned();
             let op = RouteOp::Message { account, message, to, queues, plain, origin, reply_to };
             self.routes.send(cx, peer, op);
         }
         for (conn, Forward { plain, queues }) in leafs {
-            let message = self.with_hop(server_time, msg_trace, &Target::Leaf(conn), message);
+            let message = self.with_hop(server_time, msg_trace, &RouteTarget::Leaf(conn), message);
             cx.send(conn, Frame::Leaf(LeafOp::Message { message, to: to.cloned(), queues, plain }));
         }
         for (cluster, Forward { plain, queues }) in gateways {
             let Some(out) = self.routes.gateways.outbound.get(&cluster) else { continue };
             let to = to.cloned();
             let awaits_reply = self.awaits_reply(message);
-            let message = self.with_hop(server_time, msg_trace, &Target::Gateway(cluster), message);
+            let message =
+                self.with_hop(server_time, msg_trace, &RouteTarget::Gateway(cluster), message);
             let op = GatewayOp::Message { message, to, queues, plain, awaits_reply };
             cx.send(out.conn, Frame::Gateway(op));
         }
@@ -252,24 +258,33 @@ impl Router {
     /// Returns whether a message from this origin may go to a target.
     pub(super) fn may_route(
         &self,
-        target: &Target,
-        origin: Origin<'_>,
+        target: &RouteTarget,
+        origin: MessageOrigin<'_>,
         had_domain_prefix: bool,
     ) -> bool {
         match (target, origin) {
             // A message from a route is not forwarded over another one.
-            (Target::Route(_) | Target::RouteLeaf(..), Origin::Route { .. }) => false,
+            (RouteTarget::Route(_) | RouteTarget::RouteLeaf(..), MessageOrigin::Route { .. }) => {
+                false
+            }
             // Only the server at which a message enters a super-cluster sends it to other clusters.
-            (Target::Gateway(_), Origin::Route { .. } | Origin::Gateway { .. }) => false,
+            (
+                RouteTarget::Gateway(_),
+                MessageOrigin::Route { .. } | MessageOrigin::Gateway { .. },
+            ) => false,
             // Each server of a leaf cluster gets the hub's messages over its own leaf link, so they are not
             // routed on. The exception is a subject with the domain prefix, which reaches only one.
-            (Target::Route(_), Origin::Leaf { from_hub: true, .. }) => had_domain_prefix,
-            (Target::RouteLeaf(..), Origin::Leaf { from_hub: true, .. }) => false,
-            (Target::RouteLeaf(_, cluster), origin) => origin.leaf_cluster() != Some(cluster),
-            (Target::Leaf(conn), origin) => {
+            (RouteTarget::Route(_), MessageOrigin::Leaf { from_hub: true, .. }) => {
+                had_domain_prefix
+            }
+            (RouteTarget::RouteLeaf(..), MessageOrigin::Leaf { from_hub: true, .. }) => false,
+            (RouteTarget::RouteLeaf(_, cluster), origin) => origin.leaf_cluster() != Some(cluster),
+            (RouteTarget::Leaf(conn), origin) => {
                 // A server forwards to its hub what its own clients and its own leaves send.
-                let may_go_to_hub =
-                    !matches!(origin, Origin::Route { .. } | Origin::Leaf { from_hub: true, .. });
+                let may_go_to_hub = !matches!(
+                    origin,
+                    MessageOrigin::Route { .. } | MessageOrigin::Leaf { from_hub: true, .. }
+                );
                 self.leafs.get(conn).is_some_and(|leaf| {
                     origin.leaf_cluster() != Some(&leaf.cluster)
                         && (may_go_to_hub || !leaf.leads_to_hub())
@@ -285,14 +300,14 @@ impl Router {
         &self,
         cx: &mut Context<'_>,
         server_time: Time,
-        interested: &Subscribers<Target>,
+        interested: &Subscribers<RouteTarget>,
         subject: &Subject,
-        origin: Origin<'_>,
+        origin: MessageOrigin<'_>,
         msg_trace: &mut Traced,
     ) -> Vec<ConnId> {
         let mut refusing_leafs = Vec::new();
         for (conn, leaf) in &self.leafs {
-            let target = Target::Leaf(*conn);
+            let target = RouteTarget::Leaf(*conn);
             if !interested.contains(&target) {
                 continue;
             }
@@ -301,7 +316,7 @@ impl Router {
             // A queue group's member there would only get it if no member is at this end.
             let wanted = interested.plain.contains(&target)
                 || interested.queues.iter().any(|(_, members)| {
-                    members.contains(&target) && members.iter().all(Target::is_leaf)
+                    members.contains(&target) && members.iter().all(RouteTarget::is_leaf)
                 });
             // `may_route` looks at this only for routes, and the target is a leaf.
             let had_domain_prefix = false;

@@ -18,7 +18,7 @@ use crate::nats::{
     Answerer, Headers, Message, Subject, TRACE_DEST, TRACE_DISABLED, TRACE_HOP, TRACE_ONLY,
 };
 
-use super::{Origin, Router, Target};
+use super::{MessageOrigin, RouteTarget, Router};
 
 // The kinds of connections, as nats-server's `client.go` numbers them.
 const KIND_CLIENT: u32 = 0;
@@ -99,7 +99,7 @@ impl Router {
         &self,
         now: Time,
         message: &Message,
-        origin: Origin<'_>,
+        origin: MessageOrigin<'_>,
         error: Option<&str>,
     ) -> Result<Traced, TraceError> {
         let Some(headers) = &message.headers else { return Ok(None) };
@@ -112,11 +112,11 @@ impl Router {
             ..TraceStep::new(TraceStep::INGRESS, now)
         };
         let ingress = match origin {
-            Origin::Client { conn, .. } => self.with_client(step, conn),
-            Origin::Route { from, .. } => self.with_link(step, &Target::Route(from)),
-            Origin::Leaf { conn, .. } => self.with_link(step, &Target::Leaf(conn)),
-            Origin::Gateway { conn, from, .. } => self.with_gateway(step, conn, from),
-            Origin::Internal | Origin::Consumer => return Ok(None),
+            MessageOrigin::Client { conn, .. } => self.with_client(step, conn),
+            MessageOrigin::Route { from, .. } => self.with_link(step, &RouteTarget::Route(from)),
+            MessageOrigin::Leaf { conn, .. } => self.with_link(step, &RouteTarget::Leaf(conn)),
+            MessageOrigin::Gateway { conn, from, .. } => self.with_gateway(step, conn, from),
+            MessageOrigin::Internal | MessageOrigin::Consumer => return Ok(None),
         };
         let only = headers.get(TRACE_ONLY).unwrap_or_default().trim_end();
         let only = ["1", "true", "on"].iter().any(|yes| only.eq_ignore_ascii_case(yes));
@@ -155,18 +155,18 @@ impl Router {
     }
 
     /// Adds the server at the other end of a route, leaf link or gateway to a step.
-    fn with_link(&self, step: TraceStep, target: &Target) -> TraceStep {
+    fn with_link(&self, step: TraceStep, target: &RouteTarget) -> TraceStep {
         match target {
-            Target::Route(peer) => {
+            RouteTarget::Route(peer) => {
                 let cid = self.routes.all.get(peer).map(|route| route.conn.0);
                 let name = Some(self.config.member_name(*peer).into());
                 TraceStep { kind: Some(KIND_ROUTE), cid, name, ..step }
             }
-            Target::Leaf(conn) => {
+            RouteTarget::Leaf(conn) => {
                 let name = self.leafs.get(conn).map(|leaf| Arc::clone(&leaf.name));
                 TraceStep { kind: Some(KIND_LEAF), cid: Some(conn.0), name, ..step }
             }
-            Target::Gateway(cluster) => match self.routes.gateways.outbound.get(cluster) {
+            RouteTarget::Gateway(cluster) => match self.routes.gateways.outbound.get(cluster) {
                 Some(out) => self.with_gateway(step, out.conn, out.peer),
                 None => step,
             },
@@ -180,7 +180,7 @@ impl Router {
         &self,
         now: Time,
         trace: &mut Traced,
-        target: &Target,
+        target: &RouteTarget,
         error: Option<&str>,
     ) -> Option<Arc<str>> {
         let trace = trace.as_mut()?;
@@ -202,7 +202,7 @@ impl Router {
         &self,
         now: Time,
         trace: &mut Traced,
-        target: &Target,
+        target: &RouteTarget,
         message: &Message,
     ) -> Message {
         let mut message = message.clone();
@@ -218,12 +218,12 @@ impl Router {
         &self,
         now: Time,
         trace: &mut Trace,
-        target: &Target,
+        target: &RouteTarget,
         message: &Message,
         is_own_echo: bool,
     ) -> bool {
         match target {
-            Target::Client(conn, sid) => {
+            RouteTarget::Client(conn, sid) => {
                 let client = self.clients.get(conn);
                 let sub = client.and_then(|client| client.subs.get(sid));
                 if !is_own_echo && let Some(client) = client {
@@ -238,7 +238,7 @@ impl Router {
                 });
                 trace.only
             }
-            Target::Stream(stream) => {
+            RouteTarget::Stream(stream) => {
                 trace.stream = Some((Arc::clone(stream), message.clone()));
                 true
             }

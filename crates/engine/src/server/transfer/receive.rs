@@ -20,7 +20,7 @@ use crate::server::answer::answer;
 use crate::server::cluster::Placement;
 use crate::server::hosted::{Effect, ServerParts};
 use crate::server::meta::{Assignment, ConsumerAssignment, MetaCommand, Requester};
-use crate::server::router::{Change, InterestKey, Target};
+use crate::server::router::{InterestChange, InterestKey, RouteTarget};
 
 use super::{IDLE_TIMEOUT, Transfers};
 
@@ -58,8 +58,10 @@ impl Transfers {
         self.receivings.insert(Arc::clone(&key), receiving);
         let body = RestoreResponse { deliver_subject: key.to_string() };
         let answer = answer(Endpoint::StreamRestore(&name), body);
-        let subscribe =
-            Change::Subscribe(InterestKey::plain(Arc::clone(&key)), Target::Transfer(key));
+        let subscribe = InterestChange::Subscribe(
+            InterestKey::plain(Arc::clone(&key)),
+            RouteTarget::Transfer(key),
+        );
         server.effects.push(Effect::AdviseTransfer(name, asker, TransferAdvisory::RestoreBegun));
         server.effects.push(Effect::Interest(vec![subscribe]));
         server.effects.push(Effect::Respond(requester.clone(), answer));
@@ -97,8 +99,8 @@ impl Transfers {
     ) -> Option<Receiving> {
         let receiving = self.receivings.remove(key)?;
         server.cx.cancel_timer(receiving.timer);
-        let target = Target::Transfer(Arc::clone(key));
-        let unsubscribe = Change::Unsubscribe(InterestKey::plain(Arc::clone(key)), target);
+        let target = RouteTarget::Transfer(Arc::clone(key));
+        let unsubscribe = InterestChange::Unsubscribe(InterestKey::plain(Arc::clone(key)), target);
         server.effects.push(Effect::Interest(vec![unsubscribe]));
         Some(receiving)
     }

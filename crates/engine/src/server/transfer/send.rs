@@ -16,7 +16,7 @@ use crate::server::Timer;
 use crate::server::answer::answer;
 use crate::server::hosted::{Effect, HostedStream, ServerParts};
 use crate::server::meta::Requester;
-use crate::server::router::{Change, InterestKey, Target};
+use crate::server::router::{InterestChange, InterestKey, RouteTarget};
 
 use super::{IDLE_TIMEOUT, Transfers};
 
@@ -123,7 +123,7 @@ impl Transfers {
         let answer = answer(Endpoint::StreamSnapshot(&stream), body);
         self.sendings.insert(Arc::clone(&key), sending);
         let begun = TransferAdvisory::SnapshotBegun { state };
-        let subscribe = Change::Subscribe(acknowledgements(&key), target(&key));
+        let subscribe = InterestChange::Subscribe(acknowledgements(&key), target(&key));
         server.effects.push(Effect::Respond(requester.clone(), answer));
         server.effects.push(Effect::AdviseTransfer(stream, asker, begun));
         server.effects.push(Effect::Interest(vec![subscribe]));
@@ -185,7 +185,7 @@ impl Transfers {
         let end = server.cx.now().into();
         let error = failure.map(|(error, _)| error);
         let done = TransferAdvisory::SnapshotDone { start, end, error };
-        let unsubscribe = Change::Unsubscribe(acknowledgements(key), target(key));
+        let unsubscribe = InterestChange::Unsubscribe(acknowledgements(key), target(key));
         server.effects.push(Effect::Publish(last));
         server.effects.push(Effect::Interest(vec![unsubscribe]));
         server.effects.push(Effect::AdviseTransfer(sending.stream, sending.asker, done));
@@ -223,8 +223,8 @@ fn acknowledgements(key: &Subject) -> InterestKey {
     InterestKey::plain(format!("{key}.>").into())
 }
 
-fn target(key: &Subject) -> Target {
-    Target::Transfer(Arc::clone(key))
+fn target(key: &Subject) -> RouteTarget {
+    RouteTarget::Transfer(Arc::clone(key))
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use crate::nats::Message;
 use crate::world::{Event, EventKind, World};
 
 use super::request::Decision;
-use super::{Reason, Request};
+use super::{OutcomeReason, Request};
 
 /// An event of the latest step or input, with the world just after it.
 #[derive(Debug, Clone, Copy)]
@@ -26,7 +26,7 @@ pub struct Answered<'a> {
     /// The answer.
     pub answer: &'a Message,
     /// The server's reason, if it has refused the request or done something unusual.
-    pub reason: Option<Reason>,
+    pub reason: Option<OutcomeReason>,
     /// The event of the server's decision, if there is a single one.
     pub shown_by: Option<EventId>,
 }

@@ -33,7 +33,7 @@ pub(super) struct Failovers(Arc<Vec<Failover>>);
 
 /// One of the two streams of a [`Divergence`].
 #[derive(Debug, Clone)]
-pub struct Side<'a> {
+pub struct DivergedStream<'a> {
     /// Its cluster.
     pub cluster: ClusterId,
     /// Unique within its JetStream.
@@ -47,17 +47,18 @@ pub struct Side<'a> {
 #[derive(Debug, Clone)]
 pub struct Divergence<'a> {
     /// The former origin.
-    pub origin: Side<'a>,
+    pub origin: DivergedStream<'a>,
     /// The promoted mirror.
-    pub promoted: Side<'a>,
+    pub promoted: DivergedStream<'a>,
     last_shared_seq: u64,
     placements: &'a Placements,
 }
 
 impl<'a> Divergence<'a> {
     /// Returns the other one of the two streams, if this is one of them.
-    pub fn other(&self, cluster: ClusterId, stream: &str) -> Option<&Side<'a>> {
-        let is_named = |side: &Side<'_>| side.cluster == cluster && **side.name == *stream;
+    pub fn other(&self, cluster: ClusterId, stream: &str) -> Option<&DivergedStream<'a>> {
+        let is_named =
+            |side: &DivergedStream<'_>| side.cluster == cluster && **side.name == *stream;
         let mut pairs =
             [(&self.origin, &self.promoted), (&self.promoted, &self.origin)].into_iter();
         pairs.find(|(own, _)| is_named(own)).map(|(_, other)| other)
@@ -82,7 +83,7 @@ impl<'a> Divergence<'a> {
         self.seqs().filter_map(|seq| self.message(&self.origin, seq))
     }
 
-    fn message(&self, side: &Side<'_>, seq: u64) -> Option<MessageId> {
+    fn message(&self, side: &DivergedStream<'_>, seq: u64) -> Option<MessageId> {
         self.placements.get(side.key, StoredId { seq, at: side.stream.store().get(seq)?.at })
     }
 }
@@ -210,7 +211,7 @@ impl Failovers {
         let side = |key: &'a StreamKey, created: Option<Time>| {
             let view = world.stream_by_key(key)?;
             let stream = Some(view.best()?.stream).filter(|one| Some(one.created()) == created)?;
-            Some(Side { cluster: view.cluster, name: view.name, key, stream })
+            Some(DivergedStream { cluster: view.cluster, name: view.name, key, stream })
         };
         let divergence = |failover: &'a Failover| {
             let origin = side(&failover.origin, failover.origin_created)?;

@@ -65,7 +65,7 @@ pub use consumer_logs::{ConsumerLog, DETAILED_MESSAGES};
 pub use copy_log::CopyLog;
 pub use count::Count;
 pub use deliveries::{Acknowledgement, Deliveries, RedeliveryReason};
-pub use failovers::{Divergence, Side};
+pub use failovers::{DivergedStream, Divergence};
 pub use faults::{FaultOrigin, FaultSpan};
 pub use harm::{FinishedTask, StreamHarm};
 pub use harm_log::{Eraser, Harm, HarmCause, HarmKind};
@@ -77,10 +77,10 @@ pub use messages::{
 pub use past::Past;
 pub use periods::{Downtime, Period};
 pub(super) use record::Record;
-pub use request::{Progress, Reason, Request};
+pub use request::{OutcomeReason, Request, RequestProgress};
 pub use series::Measure;
 pub use stream_logs::{KnownId, StreamLog};
-pub use traffic::{Published, Subscribed, Traffic};
+pub use traffic::{PublishedMessage, Subscribed, Traffic};
 
 /// A header that identifies a message for the results, and means nothing to a server. A what-if without
 /// message IDs puts it in the place of `Nats-Msg-Id`, so that the same publishes stay the same message.

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
-use crate::jetstream::sourcing::{Position, parse_source_header, source_id};
+use crate::jetstream::sourcing::{SourcePosition, parse_source_header, source_id};
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Publication;
 use crate::kernel::{ProcId, Time};
@@ -122,7 +122,7 @@ impl Placements {
             let message = self.get(&origin, StoredId { seq, at: *at })?;
             return Some(Original { message, origin, seq });
         }
-        let (id, Position { seq, .. }) =
+        let (id, SourcePosition { seq, .. }) =
             parse_source_header(message.header("Nats-Stream-Source")?)?;
         let origin = origin(config.sources.iter().find(|source| source_id(source) == id)?)?;
         // While the copy is on its way, the origin may lose the message and reuse its sequence. The payload

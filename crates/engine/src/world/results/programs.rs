@@ -17,14 +17,14 @@ const LONGEST_TIMEOUT: Span = Span::secs(60);
 /// The publishes of programs that have no answer yet, by program, stream and the event that sent them. Each
 /// has its reply subject and its time.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Awaited(CowMap<(ProcId, Arc<str>, EventId), (Subject, Time)>);
+pub(super) struct OpenPublishes(CowMap<(ProcId, Arc<str>, EventId), (Subject, Time)>);
 
 /// Returns the time before which a program cannot give up a publish that it sends now, if that is known.
 pub(super) fn earliest_timeout(program: &UserProgram, now: Time) -> Option<Time> {
     program.next_timer().filter(|at| *at <= now + LONGEST_TIMEOUT)
 }
 
-impl Awaited {
+impl OpenPublishes {
     pub(super) fn add(
         &mut self,
         program: ProcId,

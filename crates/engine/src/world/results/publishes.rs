@@ -16,7 +16,7 @@ use super::failovers::Failovers;
 use super::messages::{AckedPosition, MessageId, Messages, StreamKey, digest};
 use super::outages::{Outages, Publisher};
 use super::placements::Placements;
-use super::programs::{Awaited, SHORTEST_TIMEOUT, earliest_timeout};
+use super::programs::{OpenPublishes, SHORTEST_TIMEOUT, earliest_timeout};
 use super::subjects::Subjects;
 use super::{APP_MSG_ID, HistoryPoint, PublishOutcome, TrackedMessage};
 
@@ -89,7 +89,7 @@ pub(super) struct Publishes {
     last: BTreeMap<ProcId, AttemptKey>,
     /// For each client, the time and the subject of the last publish that got an ack, and the ack's time.
     last_acks: BTreeMap<ProcId, ((Time, u64), Time)>,
-    awaited: Awaited,
+    awaited: OpenPublishes,
     pub subjects: Subjects,
     pub outages: Outages,
 }

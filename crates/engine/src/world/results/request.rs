@@ -40,19 +40,19 @@ pub struct Request {
     /// The time at which its application timed out or failed, if there was no answer until then.
     pub given_up: Option<Time>,
     /// Why the request has failed or had an unusual effect. While it is open, the best reason so far.
-    pub reason: Option<Reason>,
+    pub reason: Option<OutcomeReason>,
     /// The event that shows that reason, if there is a single one.
     pub shown_by: Option<EventId>,
     /// True once later obstacles no longer count: it has met its end, or the streams have changed since.
     pub(super) is_judged: bool,
     /// The reason why a leaf link has withheld it. That matters only if it has no other receiver.
-    pub(super) denied: Option<Reason>,
+    pub(super) denied: Option<OutcomeReason>,
 }
 
 /// The reason for the outcome of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the variants explain their fields")]
-pub enum Reason {
+pub enum OutcomeReason {
     /// The API has answered with an error.
     Refused(ApiError),
     /// A stream has rejected the message.
@@ -77,18 +77,18 @@ pub enum Reason {
     Late { waited: Span, took: Option<Span> },
     /// Nothing was in its way, but it has made only this `progress`, at this process. It may have come to
     /// a server with a slow disk.
-    Stranded { progress: Progress, at: ProcId, slow_disk: Option<ProcId> },
+    Stranded { progress: RequestProgress, at: ProcId, slow_disk: Option<ProcId> },
 }
 
 /// A server's decision about a request.
 pub(super) struct Decision {
-    pub(super) reason: Option<Reason>,
+    pub(super) reason: Option<OutcomeReason>,
     pub(super) shown_by: Option<EventId>,
 }
 
 /// How far a request has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Progress {
+pub enum RequestProgress {
     /// It has arrived there, and has led to nothing.
     Arrived,
     /// The leader of a Raft group has proposed it.
@@ -97,7 +97,7 @@ pub enum Progress {
     Done,
 }
 
-impl Reason {
+impl OutcomeReason {
     /// Returns how informative the reason is. Of two reasons for one request, the higher rank is kept.
     const fn rank(&self) -> u8 {
         match self {
@@ -193,7 +193,7 @@ impl Request {
     }
 
     /// Records a reason, unless the request already has one of at least the same rank.
-    pub(super) fn add_reason(&mut self, reason: Reason, shown_by: Option<EventId>) {
+    pub(super) fn add_reason(&mut self, reason: OutcomeReason, shown_by: Option<EventId>) {
         if self.reason.as_ref().is_none_or(|known| known.rank() < reason.rank()) {
             self.reason = Some(reason);
             self.shown_by = shown_by;
@@ -205,7 +205,7 @@ impl Request {
         if !self.is_judged
             && let Some(obstacle) = world.obstacle(app, &self.message.subject)
         {
-            self.add_reason(Reason::Obstacle(obstacle), None);
+            self.add_reason(OutcomeReason::Obstacle(obstacle), None);
         }
     }
 
@@ -222,10 +222,10 @@ impl Request {
 
     /// Records why a server finds no responders for it now. The answer may take a while.
     pub(super) fn judge_no_responders(&mut self, world: &World, app: ProcId, note: &Event) {
-        self.reason.take_if(|it| !matches!(it, Reason::Obstacle(Obstacle::Outage(_))));
+        self.reason.take_if(|it| !matches!(it, OutcomeReason::Obstacle(Obstacle::Outage(_))));
         self.is_judged = false;
         self.judge_failure(world, app);
-        self.add_reason(Reason::NoInterestYet { server: note.place }, Some(note.id));
+        self.add_reason(OutcomeReason::NoInterestYet { server: note.place }, Some(note.id));
         self.is_judged = true;
     }
 
@@ -239,11 +239,12 @@ impl Request {
         // Some errors have no note, such as that of a server which finds no meta leader.
         let is_noted = matches!(note, Some((_, server::Note::ApiHandled { .. })));
         if !is_noted && matches!(Addressee::parse(&self.message.subject), (_, Addressee::Api(_))) {
-            let reason = ApiError::in_response(&answer.payload).map(Reason::Refused);
+            let reason = ApiError::in_response(&answer.payload).map(OutcomeReason::Refused);
             return Decision { reason, shown_by: None };
         }
         Decision {
-            reason: note.and_then(|(event, note)| Reason::from_note(world, event.place, note)),
+            reason: note
+                .and_then(|(event, note)| OutcomeReason::from_note(world, event.place, note)),
             shown_by: note.map(|(event, _)| event.id),
         }
     }
@@ -273,20 +274,21 @@ impl Request {
             return;
         }
         if let Some(given_up) = self.given_up {
-            if !matches!(self.reason, Some(Reason::Obstacle(Obstacle::Outage(_)))) {
+            if !matches!(self.reason, Some(OutcomeReason::Obstacle(Obstacle::Outage(_)))) {
                 let took = Some(world.now().since(self.sent.at));
-                self.reason = Some(Reason::Late { waited: given_up.since(self.sent.at), took });
+                self.reason =
+                    Some(OutcomeReason::Late { waited: given_up.since(self.sent.at), took });
             }
             return;
         }
         let Decision { reason, shown_by } = self.decision(world, sent, answer);
         let earlier_reason = std::mem::replace(&mut self.reason, reason);
         self.shown_by = shown_by;
-        if matches!(&self.reason, Some(Reason::Refused(error)) if is_unavailable(error)) {
+        if matches!(&self.reason, Some(OutcomeReason::Refused(error)) if is_unavailable(error)) {
             let current_obstacle =
-                || world.obstacle(app, &self.message.subject).map(Reason::Obstacle);
+                || world.obstacle(app, &self.message.subject).map(OutcomeReason::Obstacle);
             let outage = earlier_reason
-                .filter(|it| matches!(it, Reason::Obstacle(_)))
+                .filter(|it| matches!(it, OutcomeReason::Obstacle(_)))
                 .or_else(current_obstacle);
             self.reason = outage.or(self.reason.take());
         }
@@ -303,7 +305,7 @@ impl Request {
         // Follow the effects of the request once, while the trace still has them.
         let mut caused = BTreeSet::from([self.event]);
         let mut slow_disk = None;
-        let mut furthest = (Progress::Arrived, app);
+        let mut furthest = (RequestProgress::Arrived, app);
         for event in world.sim().trace().since(self.event).take(MAX_FOLLOWED_EVENTS) {
             if event.place == app || !event.cause.is_some_and(|cause| caused.contains(&cause)) {
                 continue;
@@ -313,21 +315,23 @@ impl Request {
                 slow_disk.get_or_insert(event.place);
             }
             let progress = match &event.kind {
-                EventKind::Arrived { .. } => Progress::Arrived,
-                EventKind::Note(Note::Server(server::Note::Proposed { .. })) => Progress::Proposed,
+                EventKind::Arrived { .. } => RequestProgress::Arrived,
+                EventKind::Note(Note::Server(server::Note::Proposed { .. })) => {
+                    RequestProgress::Proposed
+                }
                 EventKind::Note(Note::Server(
                     server::Note::Stored { .. } | server::Note::ApiHandled { .. },
-                )) => Progress::Done,
+                )) => RequestProgress::Done,
                 _ => continue,
             };
-            if progress > furthest.0 || furthest.0 == Progress::Arrived {
+            if progress > furthest.0 || furthest.0 == RequestProgress::Arrived {
                 furthest = (progress, event.place);
             }
         }
         let reason = if world.sim().in_flight().iter().any(|(sent, _)| caused.contains(sent)) {
-            Reason::Late { waited: world.now().since(self.sent.at), took: None }
+            OutcomeReason::Late { waited: world.now().since(self.sent.at), took: None }
         } else {
-            Reason::Stranded { progress: furthest.0, at: furthest.1, slow_disk }
+            OutcomeReason::Stranded { progress: furthest.0, at: furthest.1, slow_disk }
         };
         self.add_reason(reason, None);
     }

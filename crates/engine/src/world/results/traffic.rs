@@ -12,7 +12,7 @@ use crate::nats::{Delivery, Message, Subject};
 use crate::server::{self, ConsumerNote, Frame};
 use crate::world::{Addressee, Event, EventKind, Note, World};
 
-use super::request::{MAX_CAUSES, Reason, Request};
+use super::request::{MAX_CAUSES, OutcomeReason, Request};
 use super::{CallId, HistoryPoint};
 
 /// The status code of idle heartbeats and flow control requests.
@@ -27,7 +27,7 @@ const RECOVERY_TIME: Span = Span::secs(120);
 
 /// A message to a subject of the application's own choice, which is no inbox and does not begin with `$`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Published {
+pub struct PublishedMessage {
     /// Its subject.
     pub subject: Subject,
     /// The call that has sent it, if that is known.
@@ -39,7 +39,7 @@ pub struct Published {
     /// The moment of that event.
     pub sent: HistoryPoint,
     /// The reason why a leaf link has withheld it, if one has.
-    pub denied: Option<Reason>,
+    pub denied: Option<OutcomeReason>,
 }
 
 /// A subscription that is not for replies.
@@ -65,7 +65,7 @@ pub struct Traffic {
     /// Its latest requests, without acks.
     pub requests: VecDeque<Request>,
     /// Its last message, with a reply subject or without.
-    pub published: Option<Published>,
+    pub published: Option<PublishedMessage>,
     /// Its subscriptions.
     pub subscriptions: VecDeque<Subscribed>,
     /// The subscriptions that are for replies. A pull request belongs to the call that has made its inbox.
@@ -127,7 +127,7 @@ impl AllTraffic {
             }
             EventKind::Note(Note::Server(server::Note::Withheld { subject, peer, pattern })) => {
                 let reason =
-                    Reason::Denied { pattern: Arc::clone(pattern), from: place, to: *peer };
+                    OutcomeReason::Denied { pattern: Arc::clone(pattern), from: place, to: *peer };
                 self.read_denial(world, event.id, subject, reason);
             }
             EventKind::Dropped { sent, reason } => self.read_drop(world, event.id, *sent, *reason),
@@ -201,7 +201,13 @@ impl AllTraffic {
         Some((Arc::make_mut(self.apps.get_mut(&sent.place)?), sent))
     }
 
-    fn read_denial(&mut self, world: &World, event: EventId, subject: &Subject, reason: Reason) {
+    fn read_denial(
+        &mut self,
+        world: &World,
+        event: EventId,
+        subject: &Subject,
+        reason: OutcomeReason,
+    ) {
         let Some((traffic, sent)) = self.sender_of(world, event) else { return };
         // Servers keep the API of each domain to themselves, which is no choice of the user.
         if subject.starts_with("$JS.API.") {
@@ -227,7 +233,7 @@ impl AllTraffic {
             return;
         };
         let is_answer = request.message.reply.as_ref() == Some(&message.subject);
-        request.add_reason(Reason::Dropped { is_answer, reason }, Some(event));
+        request.add_reason(OutcomeReason::Dropped { is_answer, reason }, Some(event));
     }
 }
 
@@ -265,7 +271,7 @@ impl Traffic {
                 self.subscriptions.retain(|it| it.conn != *conn);
                 self.inboxes.retain(|it| it.conn != *conn);
                 for request in self.requests.iter_mut().filter(|it| it.is_open()) {
-                    request.add_reason(Reason::Disconnected, Some(event.id));
+                    request.add_reason(OutcomeReason::Disconnected, Some(event.id));
                 }
             }
             EventKind::Crashed { .. } | EventKind::Removed => *self = Self::default(),
@@ -307,7 +313,8 @@ impl Traffic {
                     && before.sent.at == new.sent.at
                     && before.message.subject == new.message.subject =>
             {
-                new.reason = before.reason.clone().filter(|it| matches!(it, Reason::Obstacle(_)));
+                new.reason =
+                    before.reason.clone().filter(|it| matches!(it, OutcomeReason::Obstacle(_)));
             }
             _ => new.judge(world, event.place),
         }
@@ -320,7 +327,7 @@ impl Traffic {
         if let ClientOp::Pub(Message { subject, reply, .. }) = op
             && !subject.starts_with(['$', '_'])
         {
-            self.published = Some(Published {
+            self.published = Some(PublishedMessage {
                 subject: Arc::clone(subject),
                 call,
                 is_request: reply.is_some(),

@@ -6,7 +6,7 @@ use std::fmt;
 use windtunnel_engine::kernel::Span;
 
 use super::super::lookup::Lookup;
-use super::super::value::{Kind, Value};
+use super::super::value::{ConditionValue, ConditionValueKind};
 
 /// An attribute of a kind of thing.
 #[derive(Clone, Copy)]
@@ -78,21 +78,21 @@ impl Attribute {
     }
 
     /// Returns the kind of its value.
-    pub const fn kind(&self) -> Kind {
+    pub const fn kind(&self) -> ConditionValueKind {
         match self.reader {
-            Reader::Number(_) => Kind::Number,
-            Reader::Span(_) => Kind::Span,
-            Reader::Text(_) => Kind::Text,
-            Reader::Flag(_) => Kind::Flag,
+            Reader::Number(_) => ConditionValueKind::Number,
+            Reader::Span(_) => ConditionValueKind::Span,
+            Reader::Text(_) => ConditionValueKind::Text,
+            Reader::Flag(_) => ConditionValueKind::Flag,
         }
     }
 
-    pub(super) fn read(&self, lookup: Lookup<'_>) -> Option<Value> {
+    pub(super) fn read(&self, lookup: Lookup<'_>) -> Option<ConditionValue> {
         match self.reader {
-            Reader::Number(read) => read(lookup).map(Value::Number),
-            Reader::Span(read) => read(lookup).map(Value::Span),
-            Reader::Text(read) => read(lookup).map(Value::Text),
-            Reader::Flag(read) => read(lookup).map(Value::Flag),
+            Reader::Number(read) => read(lookup).map(ConditionValue::Number),
+            Reader::Span(read) => read(lookup).map(ConditionValue::Span),
+            Reader::Text(read) => read(lookup).map(ConditionValue::Text),
+            Reader::Flag(read) => read(lookup).map(ConditionValue::Flag),
         }
     }
 }

@@ -16,7 +16,7 @@ use crate::error::find_named;
 
 use super::lookup::Lookup;
 use super::selector::{Selector, SelectorKind};
-use super::value::Value;
+use super::value::ConditionValue;
 
 pub use attribute::Attribute;
 pub(crate) use attribute::Meaning;
@@ -44,9 +44,9 @@ impl Property {
     }
 
     /// Returns its value for a thing that has its cluster and no wildcard.
-    pub(super) fn answer(&self, world: &World, thing: &Selector) -> Value {
+    pub(super) fn answer(&self, world: &World, thing: &Selector) -> ConditionValue {
         let lookup = Lookup { world, thing, argument: &self.argument };
-        self.attribute.read(lookup).unwrap_or(Value::None)
+        self.attribute.read(lookup).unwrap_or(ConditionValue::None)
     }
 }
 

@@ -11,7 +11,7 @@ use crate::player::narration::recorder::Purpose;
 use crate::player::policy::timing::{Timing, reading_ms};
 use crate::player::policy::{Effects, Telling};
 use crate::player::runner::modes::{
-    Clock, Goal, Lookahead, LookaheadEnd, Mode, Run, Showing, Until,
+    ActiveRun, Clock, Goal, Lookahead, LookaheadEnd, Mode, Showing, Until,
 };
 use crate::player::timeline::Destination;
 
@@ -52,7 +52,7 @@ impl Player {
             return self.runner.skip_highlights(&mut self.playback);
         };
         self.runner.pause(&mut self.playback);
-        let run = Run::new(Goal::EndOfWait(at), &self.playback.timeline);
+        let run = ActiveRun::new(Goal::EndOfWait(at), &self.playback.timeline);
         self.runner.set_mode(Mode::Run(Box::new(run)), &mut self.playback);
         self.runner.then("play on", |player| match player.playback.policy().pace {
             Pace::Clock { .. } => player.runner.play_by_clock(&mut player.playback),

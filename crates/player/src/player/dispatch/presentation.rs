@@ -1,7 +1,7 @@
 //! The two keys of a presentation, and the way back to it from a speaker's experiment.
 
 use windtunnel_engine::world::World;
-use windtunnel_what_if::Run;
+use windtunnel_what_if::RecordedRun;
 
 use crate::player::Player;
 use crate::player::command::{Direction, LessonCommand};
@@ -58,7 +58,7 @@ impl Player {
     }
 
     /// Shows the notice for a run that was left, given the world at its end.
-    fn announce_dropped(&mut self, run: &Run, world: &World) {
+    fn announce_dropped(&mut self, run: &RecordedRun, world: &World) {
         let Some(notice) = dropped_notice(run, world, &self.playback) else { return };
         let offers_what_if = notice.what_if().is_some();
         self.notice = Some(notice);

@@ -6,7 +6,7 @@ use windtunnel_menus::run_until::suggestions;
 
 use crate::player::Player;
 use crate::player::notice::Notice;
-use crate::player::runner::modes::{CONDITION_LIMIT, Goal, Highlights, Mode, Run};
+use crate::player::runner::modes::{ActiveRun, CONDITION_LIMIT, Goal, Highlights, Mode};
 use crate::player::timeline::Destination;
 
 impl Player {
@@ -83,14 +83,14 @@ impl Player {
         }
         self.runner.plays_on = false;
         self.runner.set_mode(
-            Mode::Run(Box::new(Run::new(goal, &self.playback.timeline))),
+            Mode::Run(Box::new(ActiveRun::new(goal, &self.playback.timeline))),
             &mut self.playback,
         );
         self.continue_mode();
     }
 
     /// Shows where a run has ended. If its condition did not come true, says so, and goes back.
-    pub(super) fn end_run(&mut self, run: Run) {
+    pub(super) fn end_run(&mut self, run: ActiveRun) {
         self.runner.set_mode(Mode::Paused, &mut self.playback);
         self.playback.show_arrival();
         let (Goal::Condition(condition, context), false) = (run.goal, run.has_arrived) else {

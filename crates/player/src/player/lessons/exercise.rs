@@ -9,7 +9,7 @@ use crate::player::timeline::Timeline;
 
 /// A test of the learner's program.
 #[derive(Debug)]
-pub(super) struct Test {
+pub(super) struct ExerciseTest {
     run: TestRun,
     branch: BranchId,
     /// The position at which it was last polled before its result was known.
@@ -24,7 +24,7 @@ impl LessonRunner {
         let branch = timeline.branch();
         let reached = timeline.world().position();
         let run = self.playthrough().and_then(|play| TestRun::for_program(play, timeline.world()));
-        self.test = run.map(|run| Test { run, branch, reached, is_shown: false });
+        self.test = run.map(|run| ExerciseTest { run, branch, reached, is_shown: false });
         self.clear_remarks();
     }
 

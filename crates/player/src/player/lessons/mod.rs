@@ -20,7 +20,7 @@ use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::condition::ViewedItem;
 use windtunnel_lesson::place::{Help, Place};
 use windtunnel_lesson::{
-    ItemId, LessonEvent, LessonStep, LogEntry, Playthrough, PollResult, WaitReason,
+    ItemId, LessonEvent, LessonStep, PlayedEntry, Playthrough, PollResult, WaitReason,
 };
 use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, TestState};
 use windtunnel_panels::lesson_panel::{panel, test_result};
@@ -29,7 +29,7 @@ use windtunnel_query::Entity;
 use crate::player::timeline::moments::Moment;
 use crate::player::timeline::{Cursor, Timeline};
 use design::Watch;
-use exercise::Test;
+use exercise::ExerciseTest;
 use place::place_after;
 use reference_run::{ReferenceRun, Trial};
 
@@ -73,7 +73,7 @@ pub(crate) struct LessonRunner {
     /// The place at which the lesson fails in the learner's world, while their task is still being shown.
     divergence: Option<Divergence>,
     /// The latest test of the learner's program.
-    test: Option<Test>,
+    test: Option<ExerciseTest>,
     /// The latest results of the tests of the learner's design.
     design: Option<TestedDesign>,
     /// The run of one of them, while it is played again.
@@ -487,6 +487,6 @@ impl LessonRunner {
     }
 }
 
-const fn cursor_of(entry: &LogEntry) -> Cursor {
+const fn cursor_of(entry: &PlayedEntry) -> Cursor {
     Cursor { position: entry.position, at: entry.at }
 }

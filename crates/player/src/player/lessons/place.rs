@@ -1,7 +1,7 @@
 //! Translates between a lesson that is being played and its saved [`Place`], which counts no prose.
 
 use windtunnel_lesson::place::{Place, SavedChoice};
-use windtunnel_lesson::{ItemId, Lesson, LessonEvent, LogEntry, Playthrough, prose};
+use windtunnel_lesson::{ItemId, Lesson, LessonEvent, PlayedEntry, Playthrough, prose};
 
 /// Returns the place of a learner who has passed so many entries of the log, including those for prose.
 pub(crate) fn place_after(play: &Playthrough, entries_read: usize) -> Place {
@@ -55,7 +55,7 @@ fn is_prose(lesson: &Lesson, id: ItemId) -> bool {
 }
 
 /// Counts the entries of a log, except those for prose.
-fn count_entries<'a>(lesson: &Lesson, log: impl IntoIterator<Item = &'a LogEntry>) -> usize {
+fn count_entries<'a>(lesson: &Lesson, log: impl IntoIterator<Item = &'a PlayedEntry>) -> usize {
     let mut step = 0;
     let mut count = 0;
     for entry in log {

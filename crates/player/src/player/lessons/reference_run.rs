@@ -8,7 +8,7 @@ use windtunnel_engine::world::World;
 use windtunnel_events::filter::Filter;
 use windtunnel_events::step_index::StepIndex;
 use windtunnel_lesson::{
-    Autoplay, LessonEvent, LogEntry, Part, Playthrough, WaitReason, first_difference,
+    Autoplay, LessonEvent, Part, PlayedEntry, Playthrough, WaitReason, first_difference,
 };
 
 use super::{LessonRunner, cursor_of, difference};
@@ -202,7 +202,7 @@ impl LessonRunner {
     }
 
     /// Returns the last step or item that the lesson had reached when its log had this length.
-    pub(crate) fn last_progress(&self, log_len: usize) -> Option<(usize, &LogEntry)> {
+    pub(crate) fn last_progress(&self, log_len: usize) -> Option<(usize, &PlayedEntry)> {
         let log = self.playthrough()?.log_by_step().take(log_len);
         log.filter(|(_, it)| matches!(it.event, LessonEvent::Entered(_) | LessonEvent::Passed(_)))
             .last()

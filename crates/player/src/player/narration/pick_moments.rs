@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use windtunnel_captions::MIN_SHOWN_WEIGHT;
 use windtunnel_engine::kernel::EventId;
 
-use crate::player::timeline::moments::{Cursor, Moment, Reason};
+use crate::player::timeline::moments::{Cursor, Moment, MomentReason};
 
 /// The maximum number of moments for a step of a lesson.
 const MAX_PER_LESSON_STEP: usize = 5;
@@ -63,7 +63,7 @@ fn effects(moments: &[Moment], busy: bool) -> Vec<Moment> {
             continue;
         }
         let is_action = kept.is_empty()
-            && moment.reason == Reason::Action
+            && moment.reason == MomentReason::Action
             && moment.weight() >= MIN_SHOWN_WEIGHT;
         let is_first_work = works_until.is_none() && moment.works_until.is_some();
         works_until = moment.works_until.or(works_until);

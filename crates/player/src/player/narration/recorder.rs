@@ -20,7 +20,7 @@ use super::summary::{Attention, Cause, MAX_CAUSES, origin};
 use super::{pick_moments, shown};
 use crate::player::lessons::LessonRunner;
 use crate::player::policy::{Policy, Telling};
-use crate::player::timeline::moments::{Moment, Reason, departure_time};
+use crate::player::timeline::moments::{Moment, MomentReason, departure_time};
 use crate::player::timeline::{Cursor, Timeline};
 
 /// The most routine moments in a recording. Writing a caption for each would cost more than the simulation
@@ -375,7 +375,9 @@ fn make_moment(timeline: &Timeline, step: Hop, story: Story, busy: bool, since: 
     let event = story.caption.event.unwrap_or(step.first);
     let chain: Vec<&Event> = causes(names, event).take(MAX_CAUSES).collect();
     let reason = match reason(names, &chain, &story, since) {
-        Reason::News | Reason::Expiry if busy && is_usual(timeline, &story) => Reason::Routine,
+        MomentReason::News | MomentReason::Expiry if busy && is_usual(timeline, &story) => {
+            MomentReason::Routine
+        }
         reason => reason,
     };
     let works_until = chain.first().and_then(|event| match &event.kind {
@@ -408,12 +410,14 @@ fn is_usual(timeline: &Timeline, story: &Story) -> bool {
 }
 
 /// Returns the reason to tell the story of an event. `chain` is that event, followed by its causes.
-fn reason(names: Names<'_>, chain: &[&Event], story: &Story, since: EventId) -> Reason {
-    let (Some(event), Some(root)) = (chain.first(), chain.last()) else { return Reason::Routine };
+fn reason(names: Names<'_>, chain: &[&Event], story: &Story, since: EventId) -> MomentReason {
+    let (Some(event), Some(root)) = (chain.first(), chain.last()) else {
+        return MomentReason::Routine;
+    };
     let counts_as_action = |event: &Event| event.id >= since && counts_as_action(names, event);
     let follows_from_action = match &event.kind {
         EventKind::Note(Note::Server(server::Note::Removed { reason: Removal::Age, .. })) => {
-            return Reason::Expiry;
+            return MomentReason::Expiry;
         }
         // The end of the work has the same reason as its beginning.
         EventKind::Note(Note::Client(client::Note::WorkEnded { .. })) => root
@@ -422,14 +426,14 @@ fn reason(names: Names<'_>, chain: &[&Event], story: &Story, since: EventId) -> 
         _ => chain.iter().copied().any(counts_as_action),
     };
     if follows_from_action {
-        Reason::Action
+        MomentReason::Action
     } else if story.caption.fault
         || story.weight >= MIN_NEWS_WEIGHT
         || !is_routine(names.world(), event)
     {
-        Reason::News
+        MomentReason::News
     } else {
-        Reason::Routine
+        MomentReason::Routine
     }
 }
 

@@ -9,7 +9,7 @@ use windtunnel_query::names::Names;
 
 use super::shown;
 use crate::player::timeline::Timeline;
-use crate::player::timeline::moments::{Moment, Reason};
+use crate::player::timeline::moments::{Moment, MomentReason};
 
 /// The virtual time between two searches for a wait that has not been told.
 const SEARCH_INTERVAL: Span = Span::millis(500);
@@ -39,7 +39,7 @@ pub(super) fn untold_wait(
         return None;
     }
     let here = Moment::without_story(timeline.cursor(), world.now());
-    Some(Moment { story: Some(story), reason: Reason::News, root: step.first, ..here })
+    Some(Moment { story: Some(story), reason: MomentReason::News, root: step.first, ..here })
 }
 
 const fn is_fault_or_repair(input: &Input) -> bool {

@@ -9,10 +9,10 @@ use windtunnel_lesson::ShownNames;
 use windtunnel_model::Caption;
 use windtunnel_query::Entity;
 use windtunnel_query::focus::shown::Shown;
-use windtunnel_query::pending::{Awaited, Pending};
+use windtunnel_query::pending::{Pending, PendingThing};
 
 use crate::player::timeline::Timeline;
-use crate::player::timeline::moments::{Moment, Reason};
+use crate::player::timeline::moments::{Moment, MomentReason};
 
 /// Returns the streams and apps to which these names limit the stage; none if it shows all.
 pub(crate) fn entities(names: Option<&ShownNames>, world: &World) -> Vec<Entity> {
@@ -62,7 +62,7 @@ pub(crate) fn is_always_told(timeline: &Timeline, moment: &Moment) -> bool {
         return moment.cursor.at == last.at;
     }
     let actor = || timeline.world().client_spec(timeline.actor()?);
-    moment.reason == Reason::Action && actor().is_some_and(|spec| spec.role == Role::Console)
+    moment.reason == MomentReason::Action && actor().is_some_and(|spec| spec.role == Role::Console)
 }
 
 /// Removes what is pending in the streams and apps that the stage hides.
@@ -75,10 +75,10 @@ pub(crate) fn remove_hidden(shown: &[Entity], world: &World, pending: &mut Vec<P
 }
 
 /// Returns the streams and apps that something pending is about.
-fn owners(world: &World, awaited: &Awaited) -> Vec<Entity> {
+fn owners(world: &World, awaited: &PendingThing) -> Vec<Entity> {
     let work = match awaited {
-        Awaited::Work(work) => work,
-        Awaited::Expiry { stream, .. } => return vec![stream_entity(stream)],
+        PendingThing::Work(work) => work,
+        PendingThing::Expiry { stream, .. } => return vec![stream_entity(stream)],
         _ => return Vec::new(),
     };
     match work {

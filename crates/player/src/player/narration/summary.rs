@@ -5,14 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_captions::{MIN_NEWS_WEIGHT, Role, Story, Topic};
+use windtunnel_captions::{MIN_NEWS_WEIGHT, Story, StoryRole, Topic};
 use windtunnel_engine::client;
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Event, Note, World};
 use windtunnel_model::CaptionSpan;
 use windtunnel_query::events::causes::causes;
 
-use crate::player::timeline::moments::{Moment, Reason};
+use crate::player::timeline::moments::{Moment, MomentReason};
 
 /// The maximum number of characters in two captions that become one: they fill two lines.
 const MAX_JOINED_LENGTH: usize = 132;
@@ -41,8 +41,8 @@ impl Cause {
             // A copy may have waited for a timer, which hides its cause.
             None => {
                 !self.has_traffic
-                    && moment.reason == Reason::Routine
-                    && moment.role() == Role::Effect
+                    && moment.reason == MomentReason::Routine
+                    && moment.role() == StoryRole::Effect
             }
         }
     }
@@ -52,7 +52,7 @@ impl Cause {
         if moment.cursor.position <= summary.cursor.position || !moment.is_outcome() {
             return false;
         }
-        let is_answer = self.is_call && moment.role() == Role::Result;
+        let is_answer = self.is_call && moment.role() == StoryRole::Result;
         !self.causes(moment) || (!is_answer && moment.weight() >= MIN_NEWS_WEIGHT)
     }
 
@@ -67,8 +67,9 @@ impl Cause {
         if answer.is_fault() {
             return Some(answer.clone());
         }
-        let effects =
-            || caused.iter().filter(|it| it.role() == Role::Effect && it.kind() != answer.kind());
+        let effects = || {
+            caused.iter().filter(|it| it.role() == StoryRole::Effect && it.kind() != answer.kind())
+        };
         let Some(effect) = effects().max_by_key(|it| it.weight()) else {
             return Some(answer.clone());
         };
@@ -100,10 +101,11 @@ impl Cause {
         if last.topic() == Some(Topic::LookupFails) {
             return Some(last);
         }
-        let result = caused().filter(|it| it.role() == Role::Result).max_by_key(|it| it.weight());
+        let result =
+            caused().filter(|it| it.role() == StoryRole::Result).max_by_key(|it| it.weight());
         // The first election of a new stream begins with a timer, which hides its cause.
         let ready = all.iter().find(|it| it.topic() == Some(Topic::FirstLeader));
-        let beginning = caused().find(|it| it.role() != Role::Detail);
+        let beginning = caused().find(|it| it.role() != StoryRole::Detail);
         Some(result.or(ready).or(beginning).unwrap_or(last))
     }
 }
@@ -136,7 +138,7 @@ impl Attention {
                 || moment.cursor.at == action.at
                 || is_important;
         }
-        if moment.reason == Reason::Routine || (moment.origin.is_some() && !is_important) {
+        if moment.reason == MomentReason::Routine || (moment.origin.is_some() && !is_important) {
             return false;
         }
         let Some(event) = story.caption.event.and_then(|id| world.past().event(id)) else {

@@ -18,7 +18,7 @@ use crate::player::narration::feedback::HarmReading;
 use crate::player::narration::shown;
 use crate::player::playground::presses::Failure;
 use crate::player::policy::timing::MAX_READ_MS;
-use crate::player::timeline::moments::{Moment, Reason};
+use crate::player::timeline::moments::{Moment, MomentReason};
 
 /// The longest virtual time between two messages of a harm that counts as going on.
 const MAX_GAP: Span = Span::secs(5);
@@ -152,7 +152,7 @@ impl Playback {
             return true;
         }
         let is_known = |it: &HarmReading| it.due_ms <= 0.0 || it.shown_ms >= MAX_READ_MS;
-        let stands_out = |it: &Moment| !it.is_harm() && it.reason != Reason::Routine;
+        let stands_out = |it: &Moment| !it.is_harm() && it.reason != MomentReason::Routine;
         !feedback.harms.is_empty()
             && feedback.harms.values().all(is_known)
             && feedback.caption_ms() < MAX_READ_MS

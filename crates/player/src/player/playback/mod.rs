@@ -28,7 +28,7 @@ use crate::player::narration::feedback::Feedback;
 use crate::player::narration::recorder::{Purpose, Recorder};
 use crate::player::playground::author_captions::AuthorCaptions;
 use crate::player::playground::presses::{Failure, Presses};
-use crate::player::policy::{Content, Policy, Preferences, Situation};
+use crate::player::policy::{BranchContent, Policy, Preferences, Situation};
 use crate::player::timeline::moments::Moment;
 use crate::player::timeline::{Cursor, Destination, Timeline};
 use action_state::{ActionState, ForecastCache};
@@ -86,15 +86,15 @@ impl Playback {
     pub(super) fn policy(&self) -> Policy {
         let content = if self.is_in_lesson() {
             let is_design = self.lesson.is_designing(&self.timeline);
-            if is_design { Content::Design } else { Content::Lesson }
+            if is_design { BranchContent::Design } else { BranchContent::Lesson }
         } else if self.lesson.watched_test(&self.timeline).is_some() {
-            Content::DesignTest
+            BranchContent::DesignTest
         } else if self.lesson.shows_test(&self.timeline) {
-            Content::LessonTest
+            BranchContent::LessonTest
         } else if self.timeline.is_on_presentation() {
-            Content::Presentation
+            BranchContent::Presentation
         } else {
-            Content::FreePlay
+            BranchContent::FreePlay
         };
         Policy::new(Situation {
             content,

@@ -11,7 +11,7 @@ use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::{Autoplay, Playthrough};
 use windtunnel_menus::table::{self, MenuAction};
 use windtunnel_query::Entity;
-use windtunnel_what_if::Run;
+use windtunnel_what_if::RecordedRun;
 
 use super::Playback;
 
@@ -38,9 +38,9 @@ impl Playback {
     }
 
     /// Returns all of the current branch as a run.
-    pub(crate) fn run(&self) -> Run {
+    pub(crate) fn run(&self) -> RecordedRun {
         let history = self.timeline.history();
-        Run {
+        RecordedRun {
             topology: history.start().topology().clone(),
             inputs: self.inputs().to_vec(),
             end: history.end_position(),

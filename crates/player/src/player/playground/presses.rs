@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use windtunnel_captions::Role;
+use windtunnel_captions::StoryRole;
 use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::{Press, PressError};
@@ -66,7 +66,7 @@ impl Failure {
     pub(crate) fn is_told_by(&self, moment: &Moment) -> bool {
         self.includes(moment)
             && !moment.is_harm()
-            && (moment.is_fault() || moment.role() == Role::Result)
+            && (moment.is_fault() || moment.role() == StoryRole::Result)
     }
 
     /// Returns the first event after the failure.

@@ -12,7 +12,7 @@ use timing::Timing;
 
 /// The content of the current branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Content {
+pub(super) enum BranchContent {
     /// The user's own actions.
     FreePlay,
     Lesson,
@@ -38,7 +38,7 @@ pub(super) struct Preferences {
 /// Everything on which the policy depends.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Situation {
-    pub(super) content: Content,
+    pub(super) content: BranchContent,
     pub(super) is_playground: bool,
     /// True while the user follows one message.
     pub(super) is_following: bool,
@@ -131,17 +131,17 @@ impl Policy {
             rest: Rest::OnPause,
         };
         let mut policy = match situation.content {
-            Content::FreePlay => free_play,
-            Content::Presentation => Self { is_guided: true, ..free_play },
-            Content::LessonTest => Self { tells_lesson_topic: true, ..free_play },
-            Content::DesignTest => Self {
+            BranchContent::FreePlay => free_play,
+            BranchContent::Presentation => Self { is_guided: true, ..free_play },
+            BranchContent::LessonTest => Self { tells_lesson_topic: true, ..free_play },
+            BranchContent::DesignTest => Self {
                 timing: Timing::TEST,
                 telling: Telling::Test,
                 tells_lesson_topic: true,
                 is_guided: true,
                 ..free_play
             },
-            Content::Lesson | Content::Design => Self {
+            BranchContent::Lesson | BranchContent::Design => Self {
                 effects: Effects::Highlights,
                 timing: Timing::LESSON,
                 shows_work_live: false,
@@ -153,7 +153,7 @@ impl Policy {
                 ..free_play
             },
         };
-        if situation.content == Content::Design {
+        if situation.content == BranchContent::Design {
             // A change takes effect at once. While it was being shown, the next would cut its commands off.
             policy.is_animated = false;
         }

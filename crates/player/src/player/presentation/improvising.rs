@@ -6,13 +6,17 @@ use windtunnel_engine::kernel::LoggedInput;
 use windtunnel_engine::world::{Input, World};
 use windtunnel_query::apps::calls::only_reads;
 use windtunnel_text::count;
-use windtunnel_what_if::{CHANGES, Change, Run, Survey};
+use windtunnel_what_if::{CHANGES, Change, RecordedRun, Survey};
 
 use crate::player::notice::Notice;
 use crate::player::playback::Playback;
 
 /// Returns the notice for a run that was left, given the world at its end; none if no action was dropped.
-pub(crate) fn dropped_notice(run: &Run, world: &World, playback: &Playback) -> Option<Notice> {
+pub(crate) fn dropped_notice(
+    run: &RecordedRun,
+    world: &World,
+    playback: &Playback,
+) -> Option<Notice> {
     let shared = run.inputs.iter().zip(playback.inputs()).take_while(|(a, b)| a == b).count();
     let dropped: Vec<&LoggedInput<Input>> =
         run.inputs.iter().skip(shared).filter(|it| is_action(it)).collect();
@@ -38,7 +42,7 @@ pub(crate) fn is_action(logged: &LoggedInput<Input>) -> bool {
 }
 
 /// Returns the change of the first setting that a stream or consumer has differently after an edit.
-fn edited_setting(run: &Run, before: &World, after: &World) -> Option<Change> {
+fn edited_setting(run: &RecordedRun, before: &World, after: &World) -> Option<Change> {
     run.check_size().ok()?;
     let mut survey = Survey::new(run, after);
     CHANGES.iter().filter(|kind| kind.api_name().is_some()).find_map(|kind| {

@@ -10,7 +10,7 @@ use windtunnel_engine::client::object::{Content, File};
 use windtunnel_engine::client::user_program::{Language, LibraryChange, ProgramInput};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::{Awaited, ClientSpec, Input, Role};
+use windtunnel_engine::world::{AwaitedWork, ClientSpec, Input, Role};
 use windtunnel_model::{Busy, ProgramState, ViewModel};
 
 use crate::player::playback::Playback;
@@ -48,7 +48,7 @@ impl Programs {
     /// Returns the name of the program whose worker has long kept the player waiting, or has yet to start.
     pub(super) fn unresponsive_program<'a>(&self, playback: &'a Playback) -> Option<&'a str> {
         let (process, what) = playback.timeline.awaited()?;
-        let is_silent = matches!(what, Awaited::Start | Awaited::Restart)
+        let is_silent = matches!(what, AwaitedWork::Start | AwaitedWork::Restart)
             || self.worker_wait_ms >= UNRESPONSIVE_AFTER_MS;
         is_silent.then(|| playback.world().name(process))
     }
@@ -62,8 +62,8 @@ impl Programs {
     /// Adds the progress of the awaited worker to a view model, if the wait is long enough to notice.
     pub(super) fn show_worker(&self, model: &mut ViewModel, playback: &Playback, runner: &Runner) {
         let awaited = if runner.is_showing() { playback.timeline.awaited() } else { None };
-        let rerun =
-            awaited.filter(|(_, what)| matches!(what, Awaited::Restart | Awaited::Rerun(..)));
+        let rerun = awaited
+            .filter(|(_, what)| matches!(what, AwaitedWork::Restart | AwaitedWork::Rerun(..)));
         let rerun = rerun.map(|(process, _)| {
             let name = playback.world().name(process);
             format!("To continue from this moment, {name} must first be replayed.")
@@ -81,21 +81,21 @@ impl Programs {
     fn worker_progress(
         &self,
         process: ProcId,
-        awaited: Awaited,
+        awaited: AwaitedWork,
         playback: &Playback,
     ) -> Option<Busy> {
         let name = playback.world().name(process);
         let program = playback.world().program(process)?;
         let (what, done) = match awaited {
-            Awaited::Start => (format!("Starting {}", program.language().label()), None),
-            Awaited::Restart => (format!("Restarting {name} to replay it"), None),
-            Awaited::Rerun(done, total) => {
+            AwaitedWork::Start => (format!("Starting {}", program.language().label()), None),
+            AwaitedWork::Restart => (format!("Restarting {name} to replay it"), None),
+            AwaitedWork::Rerun(done, total) => {
                 (format!("Replaying {name}"), Some(done as f64 / total as f64))
             }
-            Awaited::Turn if self.worker_wait_ms >= UNRESPONSIVE_AFTER_MS => {
+            AwaitedWork::Turn if self.worker_wait_ms >= UNRESPONSIVE_AFTER_MS => {
                 (format!("{name} is computing"), None)
             }
-            Awaited::Turn => return None,
+            AwaitedWork::Turn => return None,
         };
         Some(Busy { what, done })
     }

@@ -4,7 +4,7 @@ use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::Input;
 
 use super::Runner;
-use super::modes::{Goal, Mode, Run};
+use super::modes::{ActiveRun, Goal, Mode};
 use crate::player::playback::Playback;
 use crate::player::timeline::Destination;
 
@@ -13,7 +13,7 @@ impl Runner {
     pub(crate) fn await_answer(&mut self, playback: &mut Playback) {
         let timeline = &playback.timeline;
         if timeline.console().is_running(timeline.world()) {
-            self.set_mode(Mode::Run(Box::new(Run::new(Goal::Answer, timeline))), playback);
+            self.set_mode(Mode::Run(Box::new(ActiveRun::new(Goal::Answer, timeline))), playback);
             self.then_own("show the rest", |runner, playback| {
                 _ = runner.play_known(playback.policy().timing, playback)
             });

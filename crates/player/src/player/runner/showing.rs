@@ -4,12 +4,12 @@ use super::Runner;
 use super::modes::{Highlights, Mode};
 use crate::player::playback::Playback;
 use crate::player::policy::timing::Timing;
-use crate::player::timeline::moments::{Moment, Part};
+use crate::player::timeline::moments::{BranchStretch, Moment};
 use crate::player::timeline::{Cursor, Destination};
 
 impl Runner {
     /// Shows a known part from its beginning.
-    pub(crate) fn show_part(&mut self, part: Part, playback: &mut Playback) {
+    pub(crate) fn show_part(&mut self, part: BranchStretch, playback: &mut Playback) {
         self.go_to(playback.timeline.branch(), Destination::Cursor(part.from), playback);
         self.then_own("show the part", move |runner, playback| {
             playback.poll_lesson();

@@ -16,7 +16,7 @@ use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_model::Busy;
 use windtunnel_query::stores::files;
 
-use super::replay::{Replay, Status};
+use super::replay::{Replay, ReplayStatus};
 use crate::player::command::LessonCommand;
 use crate::player::lessons::place::{find_choices, last_event};
 use crate::player::lessons::{LessonRunner, PrepareUntil};
@@ -25,7 +25,7 @@ use crate::player::playback::Playback;
 use crate::player::playback::undo::UndoStack;
 use crate::player::runner::modes::{Mode, Showing, Until};
 use crate::player::timeline::Timeline;
-use crate::player::{LessonStart, OpenError, Opened, Player, Source};
+use crate::player::{LessonStart, OpenError, Opened, Player, SessionSource};
 
 /// The notice if a recorded session does not lead to exactly the same world.
 const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
@@ -45,25 +45,27 @@ const ACTIONS_LOST_NOTICE: &str = "Your earlier run of this lesson cannot be rep
 const STOPPED_NOTICE: &str =
     "You stopped the restore, so this is only part of the run. Reload to restore all of it.";
 
-/// A job that opens a [`Source`], one slice at a time.
+/// A job that opens a [`SessionSource`], one slice at a time.
 #[derive(Debug)]
 pub struct Opening {
     job: Job<Result<Opened, OpenError>>,
-    status: Rc<Status>,
+    status: Rc<ReplayStatus>,
     what: &'static str,
 }
 
 impl Opening {
     /// Creates the job without starting it.
-    pub fn new(source: Source) -> Self {
+    pub fn new(source: SessionSource) -> Self {
         let what = match source {
-            Source::World(_) => "Building the simulation",
-            Source::Link(_) => "Opening the link",
-            Source::Saved(_) => "Restoring your session",
-            Source::Lesson(ref lesson, _) if lesson.is_playground => "Opening the playground",
-            Source::Lesson(..) => "Opening the lesson",
+            SessionSource::World(_) => "Building the simulation",
+            SessionSource::Link(_) => "Opening the link",
+            SessionSource::Saved(_) => "Restoring your session",
+            SessionSource::Lesson(ref lesson, _) if lesson.is_playground => {
+                "Opening the playground"
+            }
+            SessionSource::Lesson(..) => "Opening the lesson",
         };
-        let status = Rc::new(Status::default());
+        let status = Rc::new(ReplayStatus::default());
         let job_status = Rc::clone(&status);
         let job =
             Job::new(Meter::default(), async move |meter| open(source, meter, &job_status).await);
@@ -108,8 +110,8 @@ impl Player {
     ///
     /// # Errors
     /// Why it cannot be opened.
-    pub fn open(source: Source) -> Result<Self, OpenError> {
-        block_on(async |meter| Ok(open(source, meter, &Status::default()).await?.player))
+    pub fn open(source: SessionSource) -> Result<Self, OpenError> {
+        block_on(async |meter| Ok(open(source, meter, &ReplayStatus::default()).await?.player))
     }
 
     /// Opens a lesson at its beginning.
@@ -117,30 +119,30 @@ impl Player {
     /// # Errors
     /// If the lesson's world is invalid.
     pub fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, OpenError> {
-        Self::open(Source::Lesson(lesson, LessonStart::Step(0)))
+        Self::open(SessionSource::Lesson(lesson, LessonStart::Step(0)))
     }
 }
 
 /// Opens a source. The work of its worlds is charged to `meter`.
 pub(crate) async fn open(
-    source: Source,
+    source: SessionSource,
     meter: &Meter,
-    status: &Status,
+    status: &ReplayStatus,
 ) -> Result<Opened, OpenError> {
     let opener = Opener { meter, status, playground: None };
     let is_users_own =
-        matches!(source, Source::Saved(_) | Source::Lesson(_, LessonStart::Saved(_)));
+        matches!(source, SessionSource::Saved(_) | SessionSource::Lesson(_, LessonStart::Saved(_)));
     // These futures hold players. Together, they would fill the stack of a build without optimisation.
     let mut player = match source {
-        Source::World(topology) => {
+        SessionSource::World(topology) => {
             opener.player(World::build(*topology, meter, World::MAX_SETUP).await?)
         }
-        Source::Link(run) => Box::pin(opener.open_link(&run)).await?,
-        Source::Saved(run) => Box::pin(opener.replay_session(&run)).await?,
-        Source::Lesson(lesson, start) if lesson.is_playground => {
+        SessionSource::Link(run) => Box::pin(opener.open_link(&run)).await?,
+        SessionSource::Saved(run) => Box::pin(opener.replay_session(&run)).await?,
+        SessionSource::Lesson(lesson, start) if lesson.is_playground => {
             Box::pin(opener.open_playground(lesson, start)).await?
         }
-        Source::Lesson(lesson, start) => Box::pin(opener.open_lesson(lesson, start)).await?,
+        SessionSource::Lesson(lesson, start) => Box::pin(opener.open_lesson(lesson, start)).await?,
     };
     if is_users_own {
         player.presentation.show_last_slide();
@@ -172,7 +174,7 @@ fn check_setup(world: &World) -> Result<(), OpenError> {
 #[derive(Clone, Copy)]
 struct Opener<'a> {
     meter: &'a Meter,
-    status: &'a Status,
+    status: &'a ReplayStatus,
     /// The playground that is opened, if it is one.
     playground: Option<&'a Arc<Lesson>>,
 }

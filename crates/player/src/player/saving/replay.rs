@@ -21,7 +21,7 @@ const MEMORY_MARGIN: u64 = 50_000_000;
 
 /// The progress and stop flags of a replay, shared with its owner.
 #[derive(Debug, Default)]
-pub(crate) struct Status {
+pub(crate) struct ReplayStatus {
     /// The fraction of the session that has been replayed, 0 to 1; none while its world is being built.
     pub(crate) done: Cell<Option<f64>>,
     /// True if the replay must end where it is.
@@ -36,7 +36,7 @@ pub(crate) struct Replay<'a> {
     pub(crate) inputs: Vec<LoggedInput<Input>>,
     pub(crate) end: u64,
     pub(crate) meter: &'a Meter,
-    pub(crate) status: &'a Status,
+    pub(crate) status: &'a ReplayStatus,
 }
 
 impl Replay<'_> {

@@ -13,11 +13,11 @@ use windtunnel_model::Following;
 use crate::player::lessons::place::place_after;
 use crate::player::playback::Playback;
 use crate::player::runner::Runner;
-use crate::player::{LessonStart, Player, Source};
+use crate::player::{LessonStart, Player, SessionSource};
 
 /// A fingerprint of a session, which changes when there is something new to save.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Revision {
+pub struct SessionFingerprint {
     branch: BranchId,
     inputs: usize,
     /// The position of the last input that is not a program's reply.
@@ -27,7 +27,7 @@ pub struct Revision {
     has_passed_test: bool,
 }
 
-impl Revision {
+impl SessionFingerprint {
     /// Returns whether the user has acted since an earlier revision. Replies of programs do not count.
     pub fn has_action_since(self, earlier: Self) -> bool {
         (self.branch, self.action) != (earlier.branch, earlier.action)
@@ -36,8 +36,8 @@ impl Revision {
 
 impl Playback {
     /// Returns a value that changes with every input, and with all progress in a lesson.
-    pub fn revision(&self) -> Revision {
-        Revision {
+    pub fn revision(&self) -> SessionFingerprint {
+        SessionFingerprint {
             branch: self.timeline.branch(),
             inputs: self.inputs().len(),
             action: self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position),
@@ -132,10 +132,10 @@ impl Playback {
     }
 
     /// Returns the source that begins the same lesson, playground or world again.
-    pub fn beginning(&self) -> Source {
+    pub fn beginning(&self) -> SessionSource {
         match self.lesson_or_playground() {
-            Some(lesson) => Source::Lesson(Arc::clone(lesson), LessonStart::Step(0)),
-            None => Source::World(Box::new(self.start_topology().clone())),
+            Some(lesson) => SessionSource::Lesson(Arc::clone(lesson), LessonStart::Step(0)),
+            None => SessionSource::World(Box::new(self.start_topology().clone())),
         }
     }
 

@@ -10,7 +10,7 @@ use crate::player::Player;
 
 /// Something that can be opened.
 #[derive(Debug, Clone)]
-pub enum Source {
+pub enum SessionSource {
     /// The beginning of a world that has no lesson or playground.
     World(Box<Topology>),
     /// The run of a share link, without its lesson. Its actions are someone else's.
@@ -21,7 +21,7 @@ pub enum Source {
     Lesson(Arc<Lesson>, LessonStart),
 }
 
-impl Source {
+impl SessionSource {
     /// Returns the source that restores the user's run, given the lesson or playground in which it was saved.
     pub fn from_saved(run: SavedRun, lesson: Option<Arc<Lesson>>) -> Self {
         match lesson {

@@ -144,7 +144,7 @@ fn a_recorded_presentation_tells_each_action_and_its_end() {
 #[test]
 fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
     let lesson = read_lesson("lessons/everything-is-a-stream.md");
-    let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(1))).unwrap();
+    let mut player = Player::open(SessionSource::Lesson(lesson, LessonStart::Step(1))).unwrap();
     player.watch();
     player.run(&["fault crash us-east/n3"]);
     player.enter("shop> nats pub -J orders.new 'blue mug'");

@@ -170,7 +170,8 @@ fn the_past_and_a_link_show_no_caption_that_would_need_a_guess() {
     let mut player = open_lesson(&playground);
     let reopened = |player: &Player| {
         let link = SavedRun::decode(&player.playback.link().shareable().unwrap()).unwrap();
-        Player::open(Source::Lesson(Arc::clone(&playground), LessonStart::Link(link))).unwrap()
+        Player::open(SessionSource::Lesson(Arc::clone(&playground), LessonStart::Link(link)))
+            .unwrap()
     };
     press(&mut player, "Publish");
     assert_eq!(reopened(&player).caption(), "One.");

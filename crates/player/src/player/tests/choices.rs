@@ -12,7 +12,7 @@ fn streams(player: &mut Player) -> Vec<String> {
 }
 
 fn reopen(start: LessonStart) -> Player {
-    Player::open(Source::Lesson(read_lesson("playgrounds/whole-picture.md"), start)).unwrap()
+    Player::open(SessionSource::Lesson(read_lesson("playgrounds/whole-picture.md"), start)).unwrap()
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn a_link_without_the_apps_of_its_playground_has_a_true_table_and_no_control_tha
 #[test]
 fn going_back_in_a_lesson_shows_the_streams_of_that_step() {
     let lesson = read_lesson("lessons/putting-it-all-together.md");
-    let mut player = Player::open(Source::Lesson(lesson, LessonStart::Step(1))).unwrap();
+    let mut player = Player::open(SessionSource::Lesson(lesson, LessonStart::Step(1))).unwrap();
     player.watch();
     assert_eq!(streams(&mut player), ["KV_config"; 3]);
     player.complete(PlayerCommand::Lesson(LessonCommand::GoTo(0)));

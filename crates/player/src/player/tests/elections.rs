@@ -1,6 +1,6 @@
 //! An election on the stage: the rings are the servers' real timers, and the votes have words.
 
-use windtunnel_engine::jetstream::raft::Role;
+use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{ServerHex, TimerKind};
@@ -52,7 +52,7 @@ fn rings(stage: &Stage) -> Vec<(Time, ProcId)> {
 
 fn candidates(world: &World) -> Vec<ProcId> {
     let replicas = world.stream(ClusterId::FIRST, "ORDERS").unwrap().replicas;
-    let is_candidate = |raft_role| raft_role == Role::Candidate;
+    let is_candidate = |raft_role| raft_role == RaftRole::Candidate;
     replicas.iter().filter(|it| is_candidate(it.raft.unwrap().role())).map(|it| it.server).collect()
 }
 

@@ -1,7 +1,7 @@
 //! The link between two regions: its latency can be seen, and it is cut, healed and named as one.
 
 use windtunnel_engine::kernel::LinkSpec;
-use windtunnel_model::{LinkKind, LinkState};
+use windtunnel_model::{LinkLineKind, LinkState};
 
 use super::*;
 
@@ -55,7 +55,7 @@ fn press_on_link(player: &mut Player, label: &str) -> String {
 
 fn drawn_link(player: &mut Player) -> (Entity, LinkState) {
     let stage = player.stage();
-    let lines: Vec<_> = stage.links.iter().filter(|line| line.kind == LinkKind::Leaf).collect();
+    let lines: Vec<_> = stage.links.iter().filter(|line| line.kind == LinkLineKind::Leaf).collect();
     assert_eq!(lines.len(), 1);
     (lines[0].entity.clone(), lines[0].state)
 }

@@ -3,7 +3,7 @@
 
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::WaitReason;
-use windtunnel_model::{Label, LinkKind, Path, Pill};
+use windtunnel_model::{Label, LinkLineKind, Path, Pill};
 use windtunnel_stage::camera::Camera;
 
 use super::*;
@@ -137,7 +137,7 @@ pub(super) fn crossings(stage: &Stage) -> Vec<String> {
     lines.extend(
         stage.arrows.iter().map(|it| (&it.path, vec![cluster_of(&it.stream)], "an app's arrow")),
     );
-    let between_regions = stage.links.iter().filter(|link| link.kind != LinkKind::Access);
+    let between_regions = stage.links.iter().filter(|link| link.kind != LinkLineKind::Access);
     lines.extend(between_regions.map(|link| (&link.path, Vec::new(), link.a11y.as_str())));
     let mut found = Vec::new();
     for (path, own, name) in lines {

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::Call;
 use windtunnel_lesson::prose::Block;
-use windtunnel_model::lesson::Verdict;
+use windtunnel_model::lesson::PredictionVerdict;
 use windtunnel_samples::Language;
 
 use super::*;
@@ -38,14 +38,15 @@ fn a_lesson_opens_at_rest_and_goes_from_step_to_step() {
     let after = player.panel();
     assert_eq!((after.next, messages(&player)), (NextStep::Next, 2));
     let LessonItem::Ask(asked) = &after.items[1] else { panic!("a prediction") };
-    assert_eq!(asked.verdict, Some(Verdict::Wrong));
+    assert_eq!(asked.verdict, Some(PredictionVerdict::Wrong));
     assert_eq!(asked.choices[0].right, Some(true));
     assert_eq!(after.code.len(), 2);
     assert_contains(&after.code[0].text(Language::Python), "js.publish(\"orders.new\", b\"b\")");
     assert_contains(&after.code[1].text(Language::Cli), "--replicas 3");
     player.play_lesson(Next);
     assert_eq!(player.panel().next, NextStep::Do);
-    let skipped = Player::open(Source::Lesson(small_lesson(), LessonStart::Step(1))).unwrap();
+    let skipped =
+        Player::open(SessionSource::Lesson(small_lesson(), LessonStart::Step(1))).unwrap();
     assert_eq!(skipped.world().digest(), player.world().digest());
     player.play_lesson(DoIt);
     let end = player.panel();
@@ -194,7 +195,7 @@ fn time_stands_still_for_a_question_and_passes_beside_it() {
     assert_eq!(messages(&player), 1);
     player.play_lesson(Choose(1, Some(0)));
     let LessonItem::Ask(asked) = &player.panel().items[1] else { panic!("a prediction") };
-    assert_eq!(asked.verdict, Some(Verdict::Right));
+    assert_eq!(asked.verdict, Some(PredictionVerdict::Right));
 }
 
 #[test]
@@ -219,7 +220,7 @@ fn share_link(player: &Player) -> SavedRun {
 
 fn opened(link: &SavedRun) -> Player {
     assert_eq!(link.place.as_ref().unwrap().file, "test.md");
-    Player::open(Source::Lesson(small_lesson(), LessonStart::Link(link.clone()))).unwrap()
+    Player::open(SessionSource::Lesson(small_lesson(), LessonStart::Link(link.clone()))).unwrap()
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The picture of one flow, and of a hub with its spokes: at rest, in use and broken, on the usual stages.
 
-use windtunnel_model::LinkKind;
+use windtunnel_model::LinkLineKind;
 
 use super::legibility::{assert_no_findings, findings, labels, resized};
 use super::playgrounds::{choose, press};
@@ -119,7 +119,7 @@ fn an_arrow_takes_the_links_of_its_messages() {
             else {
                 panic!("{flow:?}");
             };
-            for link in stage.links.iter().filter(|link| link.kind == LinkKind::Leaf) {
+            for link in stage.links.iter().filter(|link| link.kind == LinkLineKind::Leaf) {
                 let spoke = player.world().cluster_of(link.ends[0]).unwrap();
                 let is_taken = flow.path.crosses(&Rect::around(link.path.point(0.5), 1.0));
                 let is_needed = [*origin, *cluster].contains(&spoke);

@@ -8,7 +8,7 @@ use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup};
 use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
 
 use super::*;
-use crate::host::{Report, Reporter};
+use crate::host::{HostReport, Reporter};
 use crate::player::dispatch::slices::MAX_TICK_MS;
 use crate::sample_lesson::small_lesson;
 use crate::what_if::{OnStage, WhatIf};
@@ -38,7 +38,10 @@ fn assert_within_budget(work: Work, what: &str) {
 }
 
 /// Opens something, and stops that after this many slices.
-fn open_within_budget(source: Source, stop_after_slices: usize) -> Result<Opened, OpenError> {
+fn open_within_budget(
+    source: SessionSource,
+    stop_after_slices: usize,
+) -> Result<Opened, OpenError> {
     let mut opening = Opening::new(source);
     for slice in 1.. {
         let before = opening.work();
@@ -61,13 +64,13 @@ pub(crate) struct Page {
 }
 
 impl Page {
-    pub(crate) fn open(source: Source) -> Self {
+    pub(crate) fn open(source: SessionSource) -> Self {
         let Opened { player, .. } = open_within_budget(source, usize::MAX).unwrap();
         Self { player, what_if: WhatIf::default() }
     }
 
     pub(crate) fn with_one_order() -> Self {
-        Self::open(Source::World(Box::new(worlds::one_order())))
+        Self::open(SessionSource::World(Box::new(worlds::one_order())))
     }
 
     pub(crate) fn call<T>(
@@ -150,7 +153,7 @@ impl Page {
         let text = self.player.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
         let saved = SavedRun::decode_within(&text, Limits::SAVED).unwrap();
         let lesson = self.player.playback.lesson_or_playground().cloned();
-        let mut again = Self::open(Source::from_saved(saved, lesson));
+        let mut again = Self::open(SessionSource::from_saved(saved, lesson));
         if self.player.playback.playthrough().is_some() {
             return assert!(again.player.playback.playthrough().is_some());
         }
@@ -166,7 +169,7 @@ fn whatever_is_thrown_at_a_world_or_a_lesson_stays_within_budget_and_can_be_rest
     for seed in 0..3 {
         let mut rng = Rng::new(seed);
         let mut page = match seed % 3 {
-            0 => Page::open(Source::Lesson(small_lesson(), LessonStart::Step(1))),
+            0 => Page::open(SessionSource::Lesson(small_lesson(), LessonStart::Step(1))),
             _ => Page::with_one_order(),
         };
         for round in 1..=16 {
@@ -253,7 +256,7 @@ fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
     let mut page = Page::with_one_order();
     page.type_text(BURST);
     page.rest();
-    let Report::State { state } = Reporter::default().state(&page.player) else {
+    let HostReport::State { state } = Reporter::default().state(&page.player) else {
         panic!("it has a state");
     };
     let (source, _) = Reporter::restore(&page.player, &state).unwrap();
@@ -286,7 +289,7 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let client = || "checkout".to_owned();
     let mut topology = worlds::one_order();
     topology.setup.extend((0..190).map(|_| Setup { client: client(), call: publish(10_000, 1) }));
-    let link = Source::Link(SavedRun::up_to(&topology, &[], 0));
+    let link = SessionSource::Link(SavedRun::up_to(&topology, &[], 0));
     let why = open_within_budget(link.clone(), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("300000 simulator events"), "{why}");
     assert_eq!(open_within_budget(link, 2).unwrap_err(), OpenError::Stopped);
@@ -300,7 +303,7 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
         &Vec::from_iter((0..50).map(logged)),
         u64::MAX,
     );
-    let why = open_within_budget(Source::Link(link), usize::MAX).unwrap_err().to_string();
+    let why = open_within_budget(SessionSource::Link(link), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("400 MB"), "{why}");
 }
 
@@ -311,7 +314,7 @@ fn headers_count_as_much_as_a_payload() {
     let mut topology = worlds::one_order();
     let call = Call::Publish { message, count: 10_000 };
     topology.setup.push(Setup { client: "checkout".to_owned(), call });
-    let link = Source::Link(SavedRun::up_to(&topology, &[], 0));
+    let link = SessionSource::Link(SavedRun::up_to(&topology, &[], 0));
     let why = open_within_budget(link, usize::MAX).unwrap_err().to_string();
     assert!(why.contains("at most 64 MiB"), "{why}");
 }
@@ -327,7 +330,7 @@ fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
     let link =
         SavedRun::up_to(page.player.playback.start_topology(), &Vec::from_iter(logged), 1_000_000);
     assert_eq!(
-        open_within_budget(Source::Link(link), usize::MAX).unwrap_err(),
+        open_within_budget(SessionSource::Link(link), usize::MAX).unwrap_err(),
         OpenError::TooLarge
     );
 }

@@ -1,14 +1,14 @@
 //! The playgrounds as a visitor uses them, and the controls in the tasks of lessons.
 
 use windtunnel_lesson::controls::{ControlState, Values};
-use windtunnel_lesson::course::{self, Topic};
-use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::course::{self, CourseTopic};
+use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_model::controls::ControlsView;
-use windtunnel_query::apps::last_call::Answer;
+use windtunnel_query::apps::last_call::CallAnswer;
 
 use super::legibility::illegible;
 use super::*;
-use crate::host::{Report, Reporter};
+use crate::host::{HostReport, Reporter};
 
 fn controls(player: &mut Player) -> Arc<ControlsView> {
     player.view_model().controls.unwrap()
@@ -39,7 +39,7 @@ fn outcome(player: &mut Player, label: &str, values: &[(&str, &str)]) -> String 
     player.watch().pop().unwrap().0
 }
 
-pub(super) fn answer(player: &mut Player) -> Answer {
+pub(super) fn answer(player: &mut Player) -> CallAnswer {
     controls(player).last_call.clone().unwrap().answer
 }
 
@@ -58,7 +58,7 @@ fn a_put_is_told_at_once_and_its_steps_can_be_seen_again() {
     assert_eq!(controls(&mut player).last_call, None, "the setup is not the user's");
     press(&mut player, "Put", &[]);
     assert!(player.playback.story().is_some());
-    assert_eq!(answer(&mut player), Answer::Waiting);
+    assert_eq!(answer(&mut player), CallAnswer::Waiting);
     player.watch_seconds(2);
     assert!(!player.runner.is_showing());
     let summary = player.caption();
@@ -93,7 +93,10 @@ fn presses_do_not_wait_for_each_other() {
     }
     player.watch_seconds(2);
     assert!(!player.runner.is_showing());
-    assert_eq!(answer(&mut player), Answer::Value("sequence 8 in ORDERS of us-east".to_owned()));
+    assert_eq!(
+        answer(&mut player),
+        CallAnswer::Value("sequence 8 in ORDERS of us-east".to_owned())
+    );
 }
 
 #[test]
@@ -161,21 +164,21 @@ fn controls_follow_undo_the_console_and_a_reload() {
 fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it() {
     let mut player = open_playground("key-value");
     let mut reporter = Reporter::default();
-    let is_completed = |report: &Report| matches!(report, Report::Completed { .. });
+    let is_completed = |report: &HostReport| matches!(report, HostReport::Completed { .. });
     assert!(!reporter.poll(&player).iter().any(is_completed));
     press(&mut player, "Put", &[]);
     let mut reports = reporter.poll(&player);
     player.watch();
     reports.extend(reporter.poll(&player));
     assert_eq!(reports.iter().filter(|report| is_completed(report)).count(), 1);
-    let Some(Report::State { state }) = reports.last() else { panic!("{reports:?}") };
+    let Some(HostReport::State { state }) = reports.last() else { panic!("{reports:?}") };
     let (source, _) = Reporter::restore(&open_playground("key-value"), state).unwrap();
     assert_eq!(Player::open(source).unwrap().world().digest(), player.world().digest());
 }
 
 #[test]
 fn each_playground_is_legible_beside_its_controls() {
-    for Published { file, text } in playground::ALL {
+    for PublishedPlayground { file, text } in playground::ALL {
         let playground = Arc::new(Lesson::parse(file, text).unwrap());
         for (width, height) in [(998.0, 522.0), (1123.0, 700.0), (700.0, 370.0), (390.0, 500.0)] {
             let mut player = open_lesson(&playground);
@@ -209,7 +212,7 @@ fn at_each_stop(name: &str, mut check: impl FnMut(&mut Player, bool)) {
 #[test]
 fn no_task_is_done_by_its_first_button_with_the_initial_values() {
     let mut pressed = 0;
-    for name in course::topics().flat_map(Topic::lessons) {
+    for name in course::topics().flat_map(CourseTopic::lessons) {
         at_each_stop(name, |player, is_task| {
             if is_task && let Some(index) = first_button(player) {
                 let place = player.playback.playthrough().unwrap().place();

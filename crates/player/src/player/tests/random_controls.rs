@@ -1,12 +1,12 @@
 //! The controls of each playground in random order, with extreme and hostile values.
 
-use windtunnel_captions::Role;
+use windtunnel_captions::StoryRole;
 use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::{client, world};
 use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
-use windtunnel_lesson::playground::{self, Published};
-use windtunnel_query::apps::last_call::Answer;
+use windtunnel_lesson::playground::{self, PublishedPlayground};
+use windtunnel_query::apps::last_call::CallAnswer;
 
 use super::*;
 
@@ -52,7 +52,7 @@ pub(super) struct Visitor {
 }
 
 impl Visitor {
-    pub(super) fn new(published: Published, seed: u64) -> Self {
+    pub(super) fn new(published: PublishedPlayground, seed: u64) -> Self {
         Self::in_file(published.file, seed)
     }
 
@@ -237,7 +237,9 @@ impl Visitor {
         let moment = playback.current_moment().expect(&context);
         let is_caused = match moment.origin {
             Some(origin) => origin >= first_event,
-            None => moment.role() == Role::Effect || moment.topic() == Some(Topic::FirstLeader),
+            None => {
+                moment.role() == StoryRole::Effect || moment.topic() == Some(Topic::FirstLeader)
+            }
         };
         assert!(is_caused, "not about the press: {context}");
         let Some(event) = model.caption.event.and_then(|id| world.past().event(id)) else { return };
@@ -253,7 +255,7 @@ impl Visitor {
         let link = self.player.playback.link();
         let link = SavedRun::decode(&link.shareable().unwrap()).unwrap();
         assert_eq!(link.place.as_ref().unwrap().file, *self.playground.file);
-        let source = Source::Lesson(Arc::clone(&self.playground), LessonStart::Link(link));
+        let source = SessionSource::Lesson(Arc::clone(&self.playground), LessonStart::Link(link));
         let mut other = Player::open(source).unwrap();
         assert_eq!(other.world().digest(), self.player.world().digest(), "{:#?}", self.log);
         assert_eq!(other.view_model().controls.unwrap().states, self.states());
@@ -283,7 +285,7 @@ impl Visitor {
         self.finish_presses();
         let view = self.player.view_model().controls.unwrap();
         let answer = view.last_call.as_ref().map(|call| &call.answer);
-        let works = view.refusal.is_none() && matches!(answer, Some(Answer::Value(_)));
+        let works = view.refusal.is_none() && matches!(answer, Some(CallAnswer::Value(_)));
         assert!(works, "{answer:?} {:?}: {:#?}", view.refusal, self.log);
     }
 }

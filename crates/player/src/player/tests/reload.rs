@@ -41,7 +41,7 @@ fn reloaded_in(changed: &str) -> (Player, Player) {
     player.play_line("nats kv add mine");
     assert_ne!(changed, LESSON);
     let start = LessonStart::Saved(player.save(Limits::SAVED));
-    (Player::open(Source::Lesson(parse_lesson(changed), start)).unwrap(), player)
+    (Player::open(SessionSource::Lesson(parse_lesson(changed), start)).unwrap(), player)
 }
 
 #[test]
@@ -67,7 +67,8 @@ fn a_link_passes_no_exercise_and_answers_no_question() {
 
     let mut forged = player.save(Limits::LINK);
     forged.place.as_mut().unwrap().record.has_passed = true;
-    let opened = Player::open(Source::Lesson(small_lesson(), LessonStart::Link(forged))).unwrap();
+    let opened =
+        Player::open(SessionSource::Lesson(small_lesson(), LessonStart::Link(forged))).unwrap();
     assert_eq!(opened.save(Limits::LINK).place.unwrap().record.choices, [None]);
     assert!(!opened.playback.lesson.has_passed_test());
 }

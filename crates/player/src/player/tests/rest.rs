@@ -9,9 +9,9 @@ use windtunnel_engine::kernel::{EventId, ProcId, Time, block_on};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
 use windtunnel_lesson::WaitReason;
-use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_query::apps::busy::is_busy;
-use windtunnel_query::pending::{Awaited, Due, Pending};
+use windtunnel_query::pending::{Due, Pending, PendingThing};
 
 use super::random_controls::Visitor;
 use super::*;
@@ -80,7 +80,7 @@ fn forecast(player: &mut Player) -> (Vec<Pending>, Option<String>) {
 fn check_work_ends(world: &World, pending: &[Pending]) -> Result<(), String> {
     let mut due: Vec<(Time, _)> = Vec::new();
     for one in pending {
-        if let (Awaited::Work(work), Some(at)) = (&one.awaited, one.due.time())
+        if let (PendingThing::Work(work), Some(at)) = (&one.awaited, one.due.time())
             && at <= world.now() + JUDGED_TIME
         {
             due.push((at, work));
@@ -111,7 +111,7 @@ fn check_outlook(player: &mut Player) -> Result<(), String> {
         return Ok(());
     }
     let is_blocked = |it: &Pending| it.due == Due::Blocked;
-    let is_expiry = |it: &Pending| matches!(it.awaited, Awaited::Expiry { .. });
+    let is_expiry = |it: &Pending| matches!(it.awaited, PendingThing::Expiry { .. });
     let names_more = line.is_some() && !pending.iter().all(|it| is_blocked(it) || is_expiry(it));
     match next_move(world) {
         Some(event) if !names_more => {
@@ -180,7 +180,7 @@ pub(super) fn random_fault(visitor: &mut Visitor) -> String {
     }
 }
 
-fn visit(published: Published, seed: u64) -> Result<(), String> {
+fn visit(published: PublishedPlayground, seed: u64) -> Result<(), String> {
     let mut visitor = Visitor::new(published, seed);
     if visitor.below(2) == 0 {
         visitor.log.push("highlights".to_owned());
@@ -221,7 +221,7 @@ fn visit_all(seeds: Range<u64>) {
 fn visitors_are_told_the_truth_about_what_is_to_come() {
     visit_all(0..10);
     // A mirror has two leaders, one of which is paused.
-    visit(Published::find("playgrounds/mirror.md").unwrap(), 2408).unwrap();
+    visit(PublishedPlayground::find("playgrounds/mirror.md").unwrap(), 2408).unwrap();
 }
 
 #[test]

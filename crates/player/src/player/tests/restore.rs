@@ -19,7 +19,7 @@ fn a_restored_session_keeps_what_follows_the_shown_moment() {
     let mut player = session();
     let end = player.world().digest();
     player.dispatch(PlayerCommand::First);
-    let mut opening = Opening::new(Source::Saved(link_of(&player)));
+    let mut opening = Opening::new(SessionSource::Saved(link_of(&player)));
     let mut progress = Vec::new();
     let mut again = loop {
         match opening.run_slice() {
@@ -71,7 +71,7 @@ fn restoring_can_be_stopped_and_notices_another_engine() {
     let mut presented = link.clone();
     presented.shown = Some(0);
     presented.is_presented = true;
-    let mut opening = Opening::new(Source::Saved(presented));
+    let mut opening = Opening::new(SessionSource::Saved(presented));
     while opening.progress().done.is_none_or(|done| done < 0.1) {
         assert!(opening.run_slice().is_none());
     }
@@ -85,7 +85,7 @@ fn restoring_can_be_stopped_and_notices_another_engine() {
     // The world at the end had an input.
     let other =
         SavedRun::new(&link.topology().unwrap(), &[], session.playback.timeline.history().head());
-    let mut player = Player::open(Source::Saved(other)).unwrap();
+    let mut player = Player::open(SessionSource::Saved(other)).unwrap();
     assert!(player.view_model().notice.unwrap().contains("another version"));
 }
 

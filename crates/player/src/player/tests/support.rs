@@ -17,7 +17,7 @@ pub(crate) use windtunnel_model::{Rect, Stage, StreamRow};
 pub(crate) use windtunnel_query::Entity;
 pub(crate) use windtunnel_testing::worlds;
 
-pub(crate) use crate::{LessonCommand, LessonStart, Player, PlayerCommand, Source};
+pub(crate) use crate::{LessonCommand, LessonStart, Player, PlayerCommand, SessionSource};
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, OnceLock};
@@ -45,7 +45,7 @@ pub(crate) const CRASHES: &[Topic] =
 
 /// Opens a test world without a playground, as the link of a third party's playground does.
 pub(crate) fn open_world(name: &str) -> Player {
-    Player::open(Source::World(Box::new(worlds::named(name).expect(name)))).unwrap()
+    Player::open(SessionSource::World(Box::new(worlds::named(name).expect(name)))).unwrap()
 }
 
 /// Opens a test world with reduced motion, so that an action goes straight to its outcome.
@@ -154,7 +154,7 @@ pub(crate) fn open_lesson(lesson: &Arc<Lesson>) -> Player {
 }
 
 pub(crate) fn open_link(link: SavedRun) -> Player {
-    Player::open(Source::Link(link)).unwrap()
+    Player::open(SessionSource::Link(link)).unwrap()
 }
 
 /// Parses a lesson, talk or playground of the repository.
@@ -435,6 +435,6 @@ impl Player {
         let text = self.save(Limits::SAVED).encode_within(Limits::SAVED).unwrap();
         let start = LessonStart::Saved(SavedRun::decode_within(&text, Limits::SAVED).unwrap());
         let lesson = Arc::clone(self.playback.lesson_or_playground().unwrap());
-        Self::open(Source::Lesson(lesson, start)).unwrap()
+        Self::open(SessionSource::Lesson(lesson, start)).unwrap()
     }
 }

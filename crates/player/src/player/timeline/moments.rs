@@ -1,7 +1,7 @@
 //! Moments: the steps of a branch that have a caption. They are kept in parts, each of which tells of one
 //! action, or of a stretch in which the user only watches.
 
-use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Role, Story, StoryKind, Topic};
+use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Story, StoryKind, StoryRole, Topic};
 use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
 use windtunnel_engine::world::Event;
 use windtunnel_events::step_index::Hop;
@@ -22,7 +22,7 @@ pub(crate) struct Cursor {
 
 /// The reason to tell a moment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reason {
+pub(crate) enum MomentReason {
     /// It follows from an action.
     Action,
     /// It is unusual: a timeout, a redelivery, a new leader.
@@ -42,7 +42,7 @@ pub(crate) struct Moment {
     pub(crate) leaves: Time,
     /// Its story; none if it is shown without words.
     pub(crate) story: Option<Story>,
-    pub(crate) reason: Reason,
+    pub(crate) reason: MomentReason,
     /// The root cause, which all moments of one message share.
     pub(crate) root: EventId,
     /// In a playground, an event of the input from which it follows, if there is one.
@@ -60,7 +60,7 @@ impl Moment {
             cursor,
             leaves,
             story: None,
-            reason: Reason::Routine,
+            reason: MomentReason::Routine,
             root: EventId(0),
             origin: None,
             works_until: None,
@@ -84,13 +84,13 @@ impl Moment {
     }
 
     /// Returns the part that its story has in the outcome of an action.
-    pub(crate) fn role(&self) -> Role {
-        self.story.as_ref().map_or(Role::Step, |story| story.role)
+    pub(crate) fn role(&self) -> StoryRole {
+        self.story.as_ref().map_or(StoryRole::Step, |story| story.role)
     }
 
     /// Returns whether its story is a result or an effect, and not just a step on the way.
     pub(crate) fn is_outcome(&self) -> bool {
-        matches!(self.role(), Role::Result | Role::Effect)
+        matches!(self.role(), StoryRole::Result | StoryRole::Effect)
     }
 
     /// Returns the topic of its story.
@@ -116,7 +116,7 @@ impl Moment {
 
     /// Returns whether it is told even among routine traffic.
     fn stands_out(&self) -> bool {
-        self.wanted || self.reason != Reason::Routine
+        self.wanted || self.reason != MomentReason::Routine
     }
 
     /// Returns whether it is told while no application runs by itself.
@@ -144,7 +144,7 @@ pub(crate) fn departure_time(names: Names<'_>, step: Hop) -> Time {
 
 /// A stretch of a branch with at least one moment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Part {
+pub(crate) struct BranchStretch {
     pub(crate) from: Cursor,
     pub(crate) to: Cursor,
     /// The index of its first moment.
@@ -155,7 +155,7 @@ pub(crate) struct Part {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Moments {
     all: Vec<Moment>,
-    parts: Vec<Part>,
+    parts: Vec<BranchStretch>,
     /// A counter of changes.
     version: u64,
 }
@@ -165,7 +165,7 @@ impl Moments {
         &self.all
     }
 
-    pub(crate) fn parts(&self) -> &[Part] {
+    pub(crate) fn parts(&self) -> &[BranchStretch] {
         &self.parts
     }
 
@@ -182,18 +182,18 @@ impl Moments {
         &self.all[self.until(position).len()..]
     }
 
-    pub(crate) fn in_part(&self, part: Part) -> &[Moment] {
+    pub(crate) fn in_part(&self, part: BranchStretch) -> &[Moment] {
         let end = self.until(part.to.position).len();
         self.all.get(part.first..end).unwrap_or_default()
     }
 
     /// Returns the first part that ends after a position.
-    pub(crate) fn part_after(&self, position: u64) -> Option<Part> {
+    pub(crate) fn part_after(&self, position: u64) -> Option<BranchStretch> {
         self.parts.get(self.parts.partition_point(|part| part.to.position <= position)).copied()
     }
 
     /// Returns the part of the last moment at or before a position.
-    pub(crate) fn part_at(&self, position: u64) -> Option<Part> {
+    pub(crate) fn part_at(&self, position: u64) -> Option<BranchStretch> {
         let count = self.until(position).len();
         self.parts[..self.parts.partition_point(|part| part.first < count)].last().copied()
     }
@@ -210,7 +210,7 @@ impl Moments {
         let first = self.all.len();
         self.all.extend(moments.iter().filter(|moment| moment.story.is_some()).cloned());
         if self.all.len() > first {
-            self.parts.push(Part { from, to, first });
+            self.parts.push(BranchStretch { from, to, first });
         }
     }
 

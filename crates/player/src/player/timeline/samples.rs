@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::chart::Chart;
-use windtunnel_lesson::condition::Kind;
+use windtunnel_lesson::condition::ConditionValueKind;
 use windtunnel_model::{ChartMark, ChartView};
 
 use super::{Cursor, Timeline};
@@ -129,7 +129,7 @@ impl Timeline {
             self.history.idle_until(Time(number * INTERVAL_NS));
             let value = match latest {
                 // Only a duration can change while nothing happens.
-                Some(value) if chart.query.kind() != Kind::Span => value,
+                Some(value) if chart.query.kind() != ConditionValueKind::Span => value,
                 _ => chart.value(self.history.cursor()),
             };
             latest = Some(value);

@@ -174,7 +174,7 @@ fn free_place(marks: &[TimelineEvent], moment: &Moment, place: f64, distance: f6
 
 #[cfg(test)]
 mod tests {
-    use windtunnel_captions::{Role, Story, Topic};
+    use windtunnel_captions::{Story, StoryRole, Topic};
     use windtunnel_engine::kernel::Time;
     use windtunnel_model::Caption;
 
@@ -188,7 +188,7 @@ mod tests {
             process: None,
             weight: 50,
             label: "n2 crashes".to_owned(),
-            role: Role::Result,
+            role: StoryRole::Result,
         };
         let at = |n| Moment::without_story(Cursor { position: n * 100, at: Time(0) }, Time(0));
         (1..=count).map(|n| Moment { story: Some(story.clone()), ..at(n) }).collect()

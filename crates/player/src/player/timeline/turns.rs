@@ -1,7 +1,7 @@
 //! The turns of programs. While one is due, the end of the branch waits for the reply of a worker.
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::{Awaited, Gate, WorkerCommand, Workers};
+use windtunnel_engine::world::{AwaitedWork, Gate, WorkerCommand, Workers};
 use windtunnel_model::Programs;
 use windtunnel_panels::inspect::program::programs;
 use windtunnel_query::Entity;
@@ -29,7 +29,7 @@ impl Timeline {
     }
 
     /// Returns the program whose worker has to reply before the branch goes on, and what the worker is doing.
-    pub(crate) fn awaited(&self) -> Option<(ProcId, Awaited)> {
+    pub(crate) fn awaited(&self) -> Option<(ProcId, AwaitedWork)> {
         self.workers.awaited(self.history.head())
     }
 

@@ -16,7 +16,7 @@ use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::diagnosis;
 use windtunnel_query::format::{brief, clock};
 use windtunnel_query::outages::retry::long_waits;
-use windtunnel_query::pending::{Awaited, Due};
+use windtunnel_query::pending::{Due, PendingThing};
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};
@@ -191,7 +191,7 @@ fn pending_line(playback: &Playback) -> Option<String> {
     let timeline = &playback.timeline;
     if !timeline.at_head() {
         // The timeline shows what happens next.
-        pending.retain(|it| !matches!(it.awaited, Awaited::Effect));
+        pending.retain(|it| !matches!(it.awaited, PendingThing::Effect));
     }
     let is_time_still = playback.lesson.waits_for_learner(timeline);
     let invitation = if is_time_still { Invitation::None } else { Invitation::Play };
@@ -205,7 +205,7 @@ fn coming_effects(playback: &Playback) -> Option<String> {
     pending.retain(|it| {
         let is_background = matches!(
             it.awaited,
-            Awaited::Expiry { .. } | Awaited::Work(Unfinished::MetaElection(_))
+            PendingThing::Expiry { .. } | PendingThing::Work(Unfinished::MetaElection(_))
         );
         it.due != Due::Blocked && !is_background
     });
@@ -251,7 +251,7 @@ fn diagnosis_line(timeline: &Timeline, current: &Moment) -> Option<String> {
 /// Returns whether the clock only waits for a message to expire, as some always will under steady traffic.
 fn awaits_routine_expiry(playback: &Playback, runner: &Runner) -> bool {
     let Mode::Clock(clock) = &runner.mode else { return false };
-    clock.wait().is_some_and(|wait| matches!(wait.awaited, Awaited::Expiry { .. }))
+    clock.wait().is_some_and(|wait| matches!(wait.awaited, PendingThing::Expiry { .. }))
         && is_busy(playback.world())
         && playback.world().faults().is_empty()
 }

@@ -7,7 +7,7 @@ use windtunnel_lesson::PressError;
 use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
 use windtunnel_model::controls::{ControlsView, PlaygroundView};
 use windtunnel_panels::lesson_panel;
-use windtunnel_query::apps::last_call::{Answer, last_call};
+use windtunnel_query::apps::last_call::{CallAnswer, last_call};
 
 use super::ViewState;
 use super::cache::WorldKey;
@@ -66,7 +66,8 @@ impl ViewState {
             })
         });
         // The presses change without an event, so what they say is not cached.
-        let has_failed = view.last_call.iter().any(|call| matches!(call.answer, Answer::Error(_)));
+        let has_failed =
+            view.last_call.iter().any(|call| matches!(call.answer, CallAnswer::Error(_)));
         // A button's error is not repeated if the panel of the last call shows it already.
         let is_in_last_call = |refusal: &PressError| {
             let control = refusal.control.and_then(|index| controls.all.get(index));

@@ -25,7 +25,7 @@ use windtunnel_model::lesson::LessonView;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{
     Caption, CaptionSpan, ChartView, Following, LayoutHints, LinkSliders, Motion, PlaybackView,
-    Programs, Stage, Status, ViewModel,
+    Programs, RunIdentity, Stage, ViewModel,
 };
 use windtunnel_panels::diagram::lanes::Folds;
 use windtunnel_panels::inspect::DEFAULT_ROWS;
@@ -43,7 +43,7 @@ use crate::player::policy::{Rest, Telling};
 use crate::player::runner::Runner;
 use crate::player::timeline::Timeline;
 use cache::{Cached, Focus, WorldKey};
-use stage::Subject;
+use stage::StageFocus;
 
 /// The shortest time for which the summary of an action stays, in screen milliseconds.
 const MIN_SUMMARY_MS: f64 = 6_000.0;
@@ -214,7 +214,7 @@ impl ViewState {
         let shown = self.shown(playback);
         let (caption, bar) = self.caption_and_bar(playback, runner, &shown, is_playing);
         let lesson = self.lesson_panel(playback);
-        let subject = Subject {
+        let subject = StageFocus {
             lit,
             pins_lit: following != Some(Following::Published),
             told: caption.event,
@@ -267,7 +267,7 @@ impl ViewState {
             faults: findings.faults,
             programs: self.programs(timeline),
             selection: self.focus.selection.clone(),
-            status: Status {
+            status: RunIdentity {
                 seed: world.topology().seed,
                 events: world.sim().trace().len(),
                 digest: format!("{:016x}", world.digest()).chars().take(8).collect(),

@@ -21,7 +21,7 @@ use crate::player::timeline::Timeline;
 
 /// The message, caption and lesson that decide which things the stage highlights.
 #[derive(Debug, PartialEq)]
-pub(super) struct Subject {
+pub(super) struct StageFocus {
     /// The message that is followed or selected, or that the user has just published.
     pub(super) lit: Option<MessageKey>,
     /// True if the user has selected or follows that message, rather than just published it.
@@ -41,7 +41,7 @@ pub(super) struct Subject {
 #[derive(Debug, PartialEq)]
 pub(super) struct StageKey {
     world: WorldKey,
-    subject: Subject,
+    subject: StageFocus,
     actor: Option<ProcId>,
     focus: Focus,
     hints: LayoutHints,
@@ -105,7 +105,7 @@ impl ViewState {
         })
     }
 
-    pub(super) fn stage(&mut self, timeline: &Timeline, subject: Subject) -> Arc<Stage> {
+    pub(super) fn stage(&mut self, timeline: &Timeline, subject: StageFocus) -> Arc<Stage> {
         if self.stage.key().is_some_and(|key| key.world.branch != timeline.branch()) {
             parts::remove_stale_slots(
                 &mut self.slots,

@@ -6,22 +6,22 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, Deliveries};
 use windtunnel_text::grouped;
 
-use super::reading::{Readings, Subject, Value, sums};
+use super::reading::{Readings, RowSubject, RowValue, sums};
 use super::unfinished::unacked;
 use crate::what_if::settled::SettledRun;
 
 /// Returns the number of messages that the clients of each consumer have finished.
 pub(super) fn done(run: &SettledRun) -> Readings {
     let consumers = run.world.consumers();
-    let all = consumers.iter().map(|view| (Subject::consumer(view), 0));
+    let all = consumers.iter().map(|view| (RowSubject::consumer(view), 0));
     let finishes = run.messages().flat_map(|message| message.done_by()).map(|(stream, name)| {
-        (Subject::Consumer { stream: stream.clone(), name: Arc::clone(name) }, 1)
+        (RowSubject::Consumer { stream: stream.clone(), name: Arc::clone(name) }, 1)
     });
     let mut readings = sums(all.chain(finishes));
     if run.has_forgotten_messages() {
         for value in readings.values_mut() {
-            if let Value::Count(count @ 1..) = *value {
-                *value = Value::AtLeast(count);
+            if let RowValue::Count(count @ 1..) = *value {
+                *value = RowValue::AtLeast(count);
             }
         }
     }
@@ -36,9 +36,11 @@ pub(super) fn redelivered(run: &SettledRun) -> Readings {
         let view = run.world.consumer(stream.cluster, stream.name, &log.name);
         let pending = view.iter().flat_map(unacked);
         match log.deliveries_from(0).map(|(_, it)| it.count).chain(pending).max() {
-            Some(most @ 3..) => {
-                Value::Text(format!("{} (delivered up to {}×)", messages.format(), grouped(most)))
-            }
+            Some(most @ 3..) => RowValue::Text(format!(
+                "{} (delivered up to {}×)",
+                messages.format(),
+                grouped(most)
+            )),
             _ => messages,
         }
     })
@@ -46,7 +48,7 @@ pub(super) fn redelivered(run: &SettledRun) -> Readings {
 
 pub(super) fn crashes(run: &SettledRun) -> Readings {
     let apps = run.world.clients().filter_map(|(.., client)| client.app());
-    sums(apps.map(|app| (Subject::Run, app.counters().crashes)))
+    sums(apps.map(|app| (RowSubject::Run, app.counters().crashes)))
 }
 
 pub(super) fn terminated(run: &SettledRun) -> Readings {
@@ -56,18 +58,22 @@ pub(super) fn terminated(run: &SettledRun) -> Readings {
 }
 
 /// Counts the messages of a consumer whose deliveries are wanted.
-fn count_in(log: &ConsumerLog, is_wanted: impl Fn(&Deliveries) -> bool) -> Value {
+fn count_in(log: &ConsumerLog, is_wanted: impl Fn(&Deliveries) -> bool) -> RowValue {
     let count = log.deliveries_from(0).filter(|(_, it)| is_wanted(it)).count() as u64;
-    if log.detailed_from > 1 { Value::AtLeast(count) } else { Value::Count(count) }
+    if log.detailed_from > 1 { RowValue::AtLeast(count) } else { RowValue::Count(count) }
 }
 
 /// Returns a value for each consumer.
-fn read_logs(run: &SettledRun, value: impl Fn(&StreamView<'_>, &ConsumerLog) -> Value) -> Readings {
+fn read_logs(
+    run: &SettledRun,
+    value: impl Fn(&StreamView<'_>, &ConsumerLog) -> RowValue,
+) -> Readings {
     let mut readings = Readings::new();
     for stream in &run.world.streams() {
         for log in run.world.consumer_logs(&stream.key()) {
             let name = Arc::clone(&log.name);
-            readings.insert(Subject::Consumer { stream: stream.key(), name }, value(stream, log));
+            readings
+                .insert(RowSubject::Consumer { stream: stream.key(), name }, value(stream, log));
         }
     }
     readings

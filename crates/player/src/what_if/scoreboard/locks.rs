@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{PublishOutcome, StreamKey, TrackedMessage};
 
-use super::reading::{Measured, Readings, Subject, Value, sums};
+use super::reading::{Measured, Readings, RowSubject, RowValue, sums};
 use super::times::WAIT_RESOLUTION;
 use crate::what_if::settled::SettledRun;
 
@@ -54,19 +54,22 @@ pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
 }
 
 pub(super) fn first_owners(run: &SettledRun) -> Readings {
-    read_locks(run, |lock| Value::Text(lock.first_owner.to_string()))
+    read_locks(run, |lock| RowValue::Text(lock.first_owner.to_string()))
 }
 
 pub(super) fn last_owners(run: &SettledRun) -> Readings {
-    read_locks(run, |lock| Value::Text(lock.last_owner.to_string()))
+    read_locks(run, |lock| RowValue::Text(lock.last_owner.to_string()))
 }
 
 pub(super) fn takeovers(run: &SettledRun) -> Readings {
     read_locks(run, |lock| match lock.takeover {
-        Some(length) => {
-            Value::Time(Measured { length, resolution: WAIT_RESOLUTION, is_open: false, at: None })
-        }
-        None => Value::Text("no takeover".to_owned()),
+        Some(length) => RowValue::Time(Measured {
+            length,
+            resolution: WAIT_RESOLUTION,
+            is_open: false,
+            at: None,
+        }),
+        None => RowValue::Text("no takeover".to_owned()),
     })
 }
 
@@ -82,15 +85,15 @@ pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
             && own.is_acknowledged()
             && removals.any(|removal| removal.moment < message.answered)
         {
-            losses.push((Subject::App(Arc::clone(app)), 1));
+            losses.push((RowSubject::App(Arc::clone(app)), 1));
         }
     }
     sums(losses)
 }
 
 /// Returns a value for each bucket with a lock. Of several locks in a bucket, it describes the last.
-fn read_locks(run: &SettledRun, value: impl Fn(&Lock) -> Value) -> Readings {
-    find(run).iter().map(|lock| (Subject::Stream(lock.stream.clone()), value(lock))).collect()
+fn read_locks(run: &SettledRun, value: impl Fn(&Lock) -> RowValue) -> Readings {
+    find(run).iter().map(|lock| (RowSubject::Stream(lock.stream.clone()), value(lock))).collect()
 }
 
 /// Returns the writes of all electors, oldest first.

@@ -10,7 +10,7 @@ use windtunnel_engine::world::{StreamView, World};
 use windtunnel_text::grouped;
 
 use super::locks;
-use super::reading::{Readings, Subject, Value, sums};
+use super::reading::{Readings, RowSubject, RowValue, sums};
 use crate::what_if::settled::SettledRun;
 
 /// Returns the parts of a count of the results. Messages whose stream is unknown count for the run, and so
@@ -45,8 +45,8 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     }
     let known: u64 = parts.iter().map(|(_, number)| number).sum();
     let unknown = run.results.count(count).saturating_sub(known);
-    let parts = parts.into_iter().map(|(stream, number)| (Subject::Stream(stream), number));
-    let readings = sums(parts.chain([(Subject::Run, unknown)]));
+    let parts = parts.into_iter().map(|(stream, number)| (RowSubject::Stream(stream), number));
+    let readings = sums(parts.chain([(RowSubject::Run, unknown)]));
     let is_routine = matches!(count, Count::Acknowledged | Count::Rejected | Count::StillOpen);
     if is_routine { without_stores(without_locks(run, readings)) } else { readings }
 }
@@ -56,9 +56,9 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
     let stored = by_stream(run, Count::StoredAnyway);
     let mut readings = by_stream(run, Count::Unanswered);
     for (subject, value) in &mut readings {
-        if let Value::Count(count @ 1..) = *value {
-            let stored = stored.get(subject).unwrap_or(&Value::Count(0)).format();
-            *value = Value::Text(format!("{} ({stored} stored anyway)", grouped(count)));
+        if let RowValue::Count(count @ 1..) = *value {
+            let stored = stored.get(subject).unwrap_or(&RowValue::Count(0)).format();
+            *value = RowValue::Text(format!("{} ({stored} stored anyway)", grouped(count)));
         }
     }
     readings
@@ -89,7 +89,7 @@ fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
 /// it leads, so their numbers only tell how long the run was.
 fn without_locks(run: &SettledRun, mut readings: Readings) -> Readings {
     for lock in locks::find(run) {
-        readings.remove(&Subject::Stream(lock.stream));
+        readings.remove(&RowSubject::Stream(lock.stream));
     }
     readings
 }
@@ -97,14 +97,15 @@ fn without_locks(run: &SettledRun, mut readings: Readings) -> Readings {
 /// Leaves out the object stores, whose messages are chunks. Their number says nothing about the objects.
 fn without_stores(mut readings: Readings) -> Readings {
     readings.retain(|subject, _| {
-        let Subject::Stream(stream) = subject else { return true };
+        let RowSubject::Stream(stream) = subject else { return true };
         !matches!(BucketKind::from_stream_name(&stream.name), Some(BucketKind::Store(_)))
     });
     readings
 }
 
 pub(super) fn never_sent(run: &SettledRun) -> Readings {
-    let total = run.world.clients().map(|(.., client)| (Subject::Run, client.messages_not_sent()));
+    let total =
+        run.world.clients().map(|(.., client)| (RowSubject::Run, client.messages_not_sent()));
     sums(total)
 }
 
@@ -113,7 +114,7 @@ pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {
     for stream in run.world.streams().iter().map(|stream| stream.key()) {
         for (cause, number) in run.world.stream_log(&stream).iter().flat_map(|log| &log.removed) {
             if matches!(cause, RemovalCause::Limit(_)) {
-                removals.push((Subject::Stream(stream.clone()), *number));
+                removals.push((RowSubject::Stream(stream.clone()), *number));
             }
         }
     }
@@ -123,7 +124,7 @@ pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {
 pub(super) fn held(run: &SettledRun) -> Readings {
     let streams = run.world.streams();
     let held = streams.iter().filter_map(|stream| {
-        Some((Subject::Stream(stream.key()), stream.best()?.stream.store().len()))
+        Some((RowSubject::Stream(stream.key()), stream.best()?.stream.store().len()))
     });
     without_stores(without_locks(run, sums(held)))
 }
@@ -134,7 +135,7 @@ pub(super) fn orphaned_chunks(run: &SettledRun) -> Readings {
     for stream in run.world.streams().iter().filter(|stream| stream.name.starts_with("OBJ_")) {
         let Some(replica) = stream.best() else { continue };
         for upload in ObjectStore::from_stream(replica.stream).orphans {
-            uploads.push((Subject::Stream(stream.key()), upload.chunks.len() as u64));
+            uploads.push((RowSubject::Stream(stream.key()), upload.chunks.len() as u64));
         }
     }
     sums(uploads)

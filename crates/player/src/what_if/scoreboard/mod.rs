@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 
 use super::settled::SettledRun;
 use names::Names;
-use reading::{Readings, Subject, Value};
+use reading::{Readings, RowSubject, RowValue};
 use rows::{Group, ROWS, Row};
 
 /// The label of the row that takes the place of all rows of damage if there is none.
@@ -89,7 +89,7 @@ impl Scoreboard {
 
 /// Adds a row for each subject that is worth showing, given the readings of both runs.
 fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names: &Names<'_>) {
-    let subjects: BTreeSet<&Subject> = readings.iter().flat_map(Readings::keys).collect();
+    let subjects: BTreeSet<&RowSubject> = readings.iter().flat_map(Readings::keys).collect();
     for subject in subjects {
         let values = readings.each_ref().map(|run| run.get(subject).unwrap_or(&row.absent));
         let [original, changed] = values;
@@ -99,7 +99,7 @@ fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names
         if !differs && !is_equal_trouble {
             continue;
         }
-        let cell = |value: &Value| ScoreCell {
+        let cell = |value: &RowValue| ScoreCell {
             text: value.format(),
             subject: value.measured_at().and_then(|subject| names.name(subject)),
             is_damage: row.group == Group::Damage && !value.is_zero(),

@@ -6,13 +6,13 @@ use std::collections::BTreeSet;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::StreamKey;
 
-use super::reading::Subject;
+use super::reading::RowSubject;
 
 /// The names of the things in two runs.
 pub(super) struct Names<'a> {
     worlds: [&'a World; 2],
     streams: BTreeSet<StreamKey>,
-    consumers: BTreeSet<Subject>,
+    consumers: BTreeSet<RowSubject>,
 }
 
 impl<'a> Names<'a> {
@@ -21,21 +21,21 @@ impl<'a> Names<'a> {
         for world in worlds {
             names.streams.extend(world.streams().iter().map(|stream| stream.key()));
             for consumer in world.consumers().iter().filter(|it| it.serves().is_none()) {
-                names.consumers.insert(Subject::consumer(consumer));
+                names.consumers.insert(RowSubject::consumer(consumer));
             }
         }
         names
     }
 
     /// Returns the name of a subject, unless a reader could not mistake it for another.
-    pub(super) fn name(&self, subject: &Subject) -> Option<String> {
+    pub(super) fn name(&self, subject: &RowSubject) -> Option<String> {
         match subject {
-            Subject::Run => None,
-            Subject::App(app) => Some(app.to_string()),
-            Subject::Read { app, name } => Some(format!("{name}, by {app}")),
-            Subject::Stream(stream) => self.stream(stream),
-            Subject::Consumer { .. } if self.consumers.iter().eq([subject]) => None,
-            Subject::Consumer { stream, name } => Some(match self.stream(stream) {
+            RowSubject::Run => None,
+            RowSubject::App(app) => Some(app.to_string()),
+            RowSubject::Read { app, name } => Some(format!("{name}, by {app}")),
+            RowSubject::Stream(stream) => self.stream(stream),
+            RowSubject::Consumer { .. } if self.consumers.iter().eq([subject]) => None,
+            RowSubject::Consumer { stream, name } => Some(match self.stream(stream) {
                 Some(stream) => format!("{name} of {stream}"),
                 None => name.to_string(),
             }),

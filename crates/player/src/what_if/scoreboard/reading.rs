@@ -10,11 +10,11 @@ use windtunnel_query::format::spoken;
 use windtunnel_text::grouped;
 
 /// The values of a row in one run.
-pub(super) type Readings = BTreeMap<Subject, Value>;
+pub(super) type Readings = BTreeMap<RowSubject, RowValue>;
 
 /// The thing that a value is about. It is the same in both runs.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Subject {
+pub(super) enum RowSubject {
     Stream(StreamKey),
     Consumer {
         stream: StreamKey,
@@ -32,7 +32,7 @@ pub(super) enum Subject {
 
 /// The value of a row for one subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Value {
+pub(super) enum RowValue {
     Flag(bool),
     Count(u64),
     /// A count from a record that has forgotten old messages.
@@ -52,10 +52,10 @@ pub(super) struct Measured {
     /// True if it may have gone on after the end of the measurement.
     pub(super) is_open: bool,
     /// The place of the measurement, if the row takes the longest of several.
-    pub(super) at: Option<Subject>,
+    pub(super) at: Option<RowSubject>,
 }
 
-impl Subject {
+impl RowSubject {
     pub(super) fn consumer(view: &ConsumerView<'_>) -> Self {
         let stream = StreamKey { jetstream: view.jetstream, name: Arc::clone(view.stream) };
         Self::Consumer { stream, name: Arc::clone(view.name) }
@@ -65,7 +65,7 @@ impl Subject {
 impl Measured {
     /// Returns whether two outages were those of different apps.
     fn hits_other_app(&self, other: &Self) -> bool {
-        matches!((&self.at, &other.at), (Some(Subject::App(a)), Some(Subject::App(b))) if a != b)
+        matches!((&self.at, &other.at), (Some(RowSubject::App(a)), Some(RowSubject::App(b))) if a != b)
     }
 
     /// Returns whether it is certainly and noticeably longer than another time.
@@ -77,7 +77,7 @@ impl Measured {
     }
 }
 
-impl Value {
+impl RowValue {
     pub(super) const fn is_zero(&self) -> bool {
         matches!(self, Self::Flag(false) | Self::Count(0) | Self::AtLeast(0) | Self::Missing)
     }
@@ -92,7 +92,7 @@ impl Value {
         }
     }
 
-    pub(super) const fn measured_at(&self) -> Option<&Subject> {
+    pub(super) const fn measured_at(&self) -> Option<&RowSubject> {
         match self {
             Self::Time(time) => time.at.as_ref(),
             _ => None,
@@ -115,16 +115,16 @@ impl Value {
 }
 
 /// Returns the sum of the numbers for each subject.
-pub(super) fn sums(numbers: impl IntoIterator<Item = (Subject, u64)>) -> Readings {
-    let mut sums: BTreeMap<Subject, u64> = BTreeMap::new();
+pub(super) fn sums(numbers: impl IntoIterator<Item = (RowSubject, u64)>) -> Readings {
+    let mut sums: BTreeMap<RowSubject, u64> = BTreeMap::new();
     for (subject, number) in numbers {
         let sum = sums.entry(subject).or_default();
         *sum = sum.saturating_add(number);
     }
-    sums.into_iter().map(|(subject, sum)| (subject, Value::Count(sum))).collect()
+    sums.into_iter().map(|(subject, sum)| (subject, RowValue::Count(sum))).collect()
 }
 
 /// Returns "yes" for each subject.
-pub(super) fn flags(subjects: impl IntoIterator<Item = Subject>) -> Readings {
-    subjects.into_iter().map(|subject| (subject, Value::Flag(true))).collect()
+pub(super) fn flags(subjects: impl IntoIterator<Item = RowSubject>) -> Readings {
+    subjects.into_iter().map(|subject| (subject, RowValue::Flag(true))).collect()
 }

@@ -9,7 +9,7 @@ use windtunnel_engine::nats::Message;
 use windtunnel_query::format::size;
 use windtunnel_text::count;
 
-use super::reading::{Readings, Subject, Value};
+use super::reading::{Readings, RowSubject, RowValue};
 use crate::what_if::settled::SettledRun;
 
 /// The number of the latest answers that a cell lists, and of the messages that an answer names.
@@ -41,18 +41,18 @@ pub(super) fn histories(run: &SettledRun) -> Readings {
 
 /// Returns the latest answers that each app got, for the calls in which `read` finds the name of something.
 fn answers(run: &SettledRun, read: impl Fn(&Call, &CallOutcome) -> Option<String>) -> Readings {
-    let mut answers: BTreeMap<Subject, Vec<String>> = BTreeMap::new();
+    let mut answers: BTreeMap<RowSubject, Vec<String>> = BTreeMap::new();
     for (process, _, client) in run.world.clients() {
         for (_, op) in client.ops().filter(|(_, op)| !op.own && op.part_of.is_none()) {
             if let Some(outcome) = &op.outcome
                 && let Some(name) = read(&op.call, outcome)
             {
-                let subject = Subject::Read { app: run.world.name(process).into(), name };
+                let subject = RowSubject::Read { app: run.world.name(process).into(), name };
                 answers.entry(subject).or_default().push(describe(outcome));
             }
         }
     }
-    answers.into_iter().map(|(subject, all)| (subject, Value::Text(join_latest(&all)))).collect()
+    answers.into_iter().map(|(subject, all)| (subject, RowValue::Text(join_latest(&all)))).collect()
 }
 
 fn join_latest(answers: &[String]) -> String {

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::results::Count;
 
-use super::reading::{Readings, Value};
+use super::reading::{Readings, RowValue};
 use super::{consumers, locks, messages, reads, times, unfinished};
 use crate::what_if::settled::SettledRun;
 
@@ -23,33 +23,33 @@ pub(super) struct Row {
     pub(super) label: &'static str,
     pub(super) read: Read,
     /// The value for a subject that only the other run has a reading for.
-    pub(super) absent: Value,
+    pub(super) absent: RowValue,
 }
 
 type Read = fn(&SettledRun) -> Readings;
 
 const fn stopped(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Unfinished, label, read, absent: Value::Flag(false) }
+    Row { group: Group::Unfinished, label, read, absent: RowValue::Flag(false) }
 }
 
 const fn open(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Unfinished, label, read, absent: Value::Count(0) }
+    Row { group: Group::Unfinished, label, read, absent: RowValue::Count(0) }
 }
 
 const fn damage(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Damage, label, read, absent: Value::Count(0) }
+    Row { group: Group::Damage, label, read, absent: RowValue::Count(0) }
 }
 
 const fn count(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Other, label, read, absent: Value::Count(0) }
+    Row { group: Group::Other, label, read, absent: RowValue::Count(0) }
 }
 
 const fn flag(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Other, label, read, absent: Value::Flag(false) }
+    Row { group: Group::Other, label, read, absent: RowValue::Flag(false) }
 }
 
 const fn measure(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Other, label, read, absent: Value::Missing }
+    Row { group: Group::Other, label, read, absent: RowValue::Missing }
 }
 
 /// Returns a row that has the label and the numbers of a count of *Results*.

@@ -6,11 +6,11 @@ use windtunnel_engine::kernel::{Span, block_on};
 use windtunnel_engine::world::results::Count;
 use windtunnel_lesson::{Autoplay, Lesson};
 
-use super::reading::{Measured, Value};
+use super::reading::{Measured, RowValue};
 use super::rows::{Group, ROWS};
 use super::{ROWS_IN_PRESENTATION, Scoreboard};
 use crate::what_if::settled::SettledRun;
-use crate::what_if::source::Source;
+use crate::what_if::source::RunSource;
 
 /// Returns the settled run of a talk.
 fn settled(name: &str) -> SettledRun {
@@ -19,13 +19,13 @@ fn settled(name: &str) -> SettledRun {
     let mut autoplay = Autoplay::new(&Lesson::parse(&file, &text).unwrap().into()).unwrap();
     while autoplay.advance(&mut |_| {}) {}
     let world = autoplay.history().head();
-    let source = Source::new(autoplay.run());
+    let source = RunSource::new(autoplay.run());
     block_on(async |meter| SettledRun::new(&source, world, &BTreeSet::new(), meter).await)
 }
 
-fn time(millis: u64, is_open: bool) -> Value {
+fn time(millis: u64, is_open: bool) -> RowValue {
     let resolution = Span::millis(500);
-    Value::Time(Measured { length: Span::millis(millis), resolution, is_open, at: None })
+    RowValue::Time(Measured { length: Span::millis(millis), resolution, is_open, at: None })
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::results::{Count, Downtime, StreamKey};
 
-use super::reading::{Measured, Readings, Subject, Value, flags};
+use super::reading::{Measured, Readings, RowSubject, RowValue, flags};
 use crate::what_if::settled::SettledRun;
 
 /// The least difference that someone notices in an outage or a wait.
@@ -16,13 +16,13 @@ const PUBLISH_RESOLUTION: Span = Span::millis(10);
 pub(super) fn without_leader(run: &SettledRun) -> Readings {
     // A run ends when nothing more happens, so the length of a gap that still lasts says nothing.
     if run.results.periods(Downtime::NoLeader).iter().any(|gap| !gap.is_over) {
-        return Readings::from([(Subject::Run, Value::Text("until the end".to_owned()))]);
+        return Readings::from([(RowSubject::Run, RowValue::Text("until the end".to_owned()))]);
     }
     longest_outage(run, Downtime::NoLeader)
 }
 
 pub(super) fn without_majority(run: &SettledRun) -> Readings {
-    flags(run.lost_majorities.iter().cloned().map(Subject::Stream))
+    flags(run.lost_majorities.iter().cloned().map(RowSubject::Stream))
 }
 
 pub(super) fn failed_publishes(run: &SettledRun) -> Readings {
@@ -34,11 +34,11 @@ fn longest_outage(run: &SettledRun, measure: Downtime) -> Readings {
     let at = longest.and_then(|period| match &period.client {
         Some(app) => {
             let has_others = run.messages().any(|message| message.client.as_ref() != Some(app));
-            has_others.then(|| Subject::App(Arc::clone(app)))
+            has_others.then(|| RowSubject::App(Arc::clone(app)))
         }
         None => {
             let name = Arc::clone(&period.stream);
-            Some(Subject::Stream(StreamKey { jetstream: period.jetstream?, name }))
+            Some(RowSubject::Stream(StreamKey { jetstream: period.jetstream?, name }))
         }
     });
     let time = Measured {
@@ -47,7 +47,7 @@ fn longest_outage(run: &SettledRun, measure: Downtime) -> Readings {
         is_open: longest.is_some_and(|period| !period.is_over),
         at,
     };
-    Readings::from([(Subject::Run, Value::Time(time))])
+    Readings::from([(RowSubject::Run, RowValue::Time(time))])
 }
 
 /// Returns the longest time from a publish until a consumer's client had finished the message.
@@ -77,5 +77,5 @@ pub(super) fn usual_publish(run: &SettledRun) -> Readings {
 fn reading(length: Option<Span>, resolution: Span, is_open: bool) -> Readings {
     let Some(length) = length else { return Readings::new() };
     let time = Measured { length, resolution, is_open, at: None };
-    Readings::from([(Subject::Run, Value::Time(time))])
+    Readings::from([(RowSubject::Run, RowValue::Time(time))])
 }

@@ -7,7 +7,7 @@ use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, ConsumerView, World};
 
-use super::reading::{Readings, Subject, flags, sums};
+use super::reading::{Readings, RowSubject, flags, sums};
 use crate::what_if::settled::SettledRun;
 
 /// The number of deliveries from which a message in a run without an end counts as still being redelivered.
@@ -35,7 +35,7 @@ pub(super) fn consumers(run: &SettledRun) -> Readings {
             && is_durable_for_apps(&view)
             && !stopped_streams.contains_key(&stream(&run.world, view.cluster, view.stream))
         {
-            stopped.push(Subject::consumer(&view));
+            stopped.push(RowSubject::consumer(&view));
         }
     }
     flags(stopped)
@@ -48,7 +48,7 @@ pub(super) fn blocked_consumers(run: &SettledRun) -> Readings {
         let is_full = limit.is_some_and(|limit| limit > 0 && unacked(view).len() >= limit);
         is_full && undelivered(&run.world, view) > 0
     };
-    flags(run.world.consumers().iter().filter(is_blocked).map(Subject::consumer))
+    flags(run.world.consumers().iter().filter(is_blocked).map(RowSubject::consumer))
 }
 
 /// Returns the apps that lack their consumer or bucket.
@@ -77,7 +77,7 @@ pub(super) fn publishers(run: &SettledRun) -> Readings {
 /// Returns the run if it has not settled, unless another row says what goes on in it.
 pub(super) fn run(run: &SettledRun) -> Readings {
     let is_explained = !publishers(run).is_empty() || !redeliveries(run).is_empty();
-    flags((run.has_reached_limit && !is_explained).then_some(Subject::Run))
+    flags((run.has_reached_limit && !is_explained).then_some(RowSubject::Run))
 }
 
 pub(super) fn redeliveries(run: &SettledRun) -> Readings {
@@ -90,7 +90,7 @@ pub(super) fn acks(run: &SettledRun) -> Readings {
 
 pub(super) fn backlog(run: &SettledRun) -> Readings {
     let consumers = run.world.consumers();
-    sums(consumers.iter().map(|view| (Subject::consumer(view), undelivered(&run.world, view))))
+    sums(consumers.iter().map(|view| (RowSubject::consumer(view), undelivered(&run.world, view))))
 }
 
 pub(super) fn copies(run: &SettledRun) -> Readings {
@@ -103,7 +103,7 @@ fn count_unacked(run: &SettledRun, is_wanted: impl Fn(u64) -> bool) -> Readings 
     let mut messages = Vec::new();
     for view in run.world.consumers().iter().filter(|view| !view.is_hidden()) {
         let wanted = unacked(view).into_iter().filter(|deliveries| is_wanted(*deliveries));
-        messages.extend(wanted.map(|_| (Subject::consumer(view), 1)));
+        messages.extend(wanted.map(|_| (RowSubject::consumer(view), 1)));
     }
     sums(messages)
 }
@@ -134,11 +134,11 @@ fn is_durable_for_apps(view: &ConsumerView<'_>) -> bool {
     view.serves().is_none() && view.config().is_some_and(|config| config.is_durable())
 }
 
-fn app(world: &World, process: ProcId) -> Subject {
-    Subject::App(world.name(process).into())
+fn app(world: &World, process: ProcId) -> RowSubject {
+    RowSubject::App(world.name(process).into())
 }
 
-fn stream(world: &World, cluster: ClusterId, name: &str) -> Subject {
+fn stream(world: &World, cluster: ClusterId, name: &str) -> RowSubject {
     let jetstream = world.topology().jetstream_of(cluster);
-    Subject::Stream(StreamKey { jetstream, name: name.into() })
+    RowSubject::Stream(StreamKey { jetstream, name: name.into() })
 }

@@ -1,6 +1,6 @@
 //! Finds the copies that still answer reads, but are behind an origin with which they have no contact.
 
-use windtunnel_engine::jetstream::sourcing::{Kind, Phase, Sourcing, source_id};
+use windtunnel_engine::jetstream::sourcing::{Phase, Sourcing, SourcingKind, source_id};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::server::HostedStream;
@@ -46,7 +46,7 @@ pub(super) fn hears_origin(world: &World, sourcing: &Sourcing) -> bool {
 /// or source to ask.
 fn lacks_messages(world: &World, stream: &StreamView<'_>) -> bool {
     let Some(copy) = stream.best().map(|best| best.stream) else { return false };
-    let has_more = |kind: Kind, source: &StreamSource| {
+    let has_more = |kind: SourcingKind, source: &StreamSource| {
         let seq = copy.last_copied(kind, &source_id(source));
         let cluster = world.origin_cluster(stream.cluster, source);
         let origin = cluster.and_then(|cluster| world.stream(cluster, &source.name));
@@ -54,7 +54,7 @@ fn lacks_messages(world: &World, stream: &StreamView<'_>) -> bool {
         replicas.any(|replica| wanted_after(replica.stream, source, seq) > 0)
     };
     if let Some(mirror) = &copy.config().mirror {
-        return has_more(Kind::Mirror, mirror);
+        return has_more(SourcingKind::Mirror, mirror);
     }
-    copy.config().sources.iter().any(|source| has_more(Kind::Source, source))
+    copy.config().sources.iter().any(|source| has_more(SourcingKind::Source, source))
 }

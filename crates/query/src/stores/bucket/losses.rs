@@ -23,7 +23,7 @@ const MAX_WRITE_DELAY: Span = Span::millis(250);
 
 /// A refused update.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Loss {
+pub struct RefusedUpdate {
     /// The event of the refusal.
     pub event: EventId,
     /// The time of the refusal.
@@ -38,7 +38,7 @@ pub struct Loss {
     pub found: Option<u64>,
 }
 
-impl Loss {
+impl RefusedUpdate {
     /// Returns the refused update that an event reports; `None` if the event is not a rejection for a wrong
     /// revision.
     pub fn from_event(past: Past<'_>, event: &Event) -> Option<Self> {

@@ -10,7 +10,7 @@ use windtunnel_engine::client::object::{Link, ObjectInfo};
 use windtunnel_engine::world::bucket::Revision;
 
 pub use chunks::chunk_sequences;
-pub use losses::Loss;
+pub use losses::RefusedUpdate;
 pub use watchers::Watcher;
 
 /// Returns the word on the cell of a revision; none for a value.

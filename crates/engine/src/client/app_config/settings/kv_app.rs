@@ -1,7 +1,7 @@
 //! The settings of applications that use a key-value bucket, and the jobs that have them.
 
 use super::super::kv_app::{Job, KvApp};
-use super::super::value::{self, Value};
+use super::super::value::{self, TextValue};
 use super::steps::{INTERVALS, LIMITS, OPTIONAL_TIMES, TIMES};
 use super::{AppSetting, SettingAccess, SettingKind};
 

@@ -44,7 +44,7 @@ mod worker;
 
 use crate::kernel::{Ratio, Span};
 
-use super::value::Value;
+use super::value::TextValue;
 use super::{Behaviour, Job, KvApp};
 pub use publisher::PER_SECOND;
 use publisher::PUBLISHER;
@@ -95,7 +95,7 @@ impl SettingKind {
     /// Returns whether one value, as text, is less than another. `none` is less than any other value;
     /// unreadable values and kinds without an order give false.
     pub fn is_below(self, a: &str, b: &str) -> bool {
-        fn less<T: Value>(a: &str, b: &str, size: impl Fn(T) -> u128) -> bool {
+        fn less<T: TextValue>(a: &str, b: &str, size: impl Fn(T) -> u128) -> bool {
             let size = |text| T::read(text).map(&size);
             matches!((size(a), size(b)), (Ok(a), Ok(b)) if a < b)
         }

@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::nats::time::parse_duration;
 
 use super::super::Publisher;
-use super::super::value::{self, Value};
+use super::super::value::{self, TextValue};
 use super::steps::{INTERVALS, LIMITS};
 use super::{AppSetting, SettingAccess, SettingKind};
 

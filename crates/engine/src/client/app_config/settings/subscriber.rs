@@ -2,7 +2,7 @@
 
 use crate::client::Deliver;
 
-use super::super::value::{self, Value};
+use super::super::value::{self, TextValue};
 use super::super::{Source, Subscriber};
 use super::{AppSetting, SettingAccess, SettingKind};
 

@@ -3,7 +3,7 @@
 use crate::client::ConsumerDraft;
 
 use super::super::Worker;
-use super::super::value::{self, Value};
+use super::super::value::{self, TextValue};
 use super::steps::{CHANCES, COUNTS, LIMITS, OPTIONAL_TIMES, TIMES};
 use super::{AppSetting, SettingAccess, SettingKind};
 

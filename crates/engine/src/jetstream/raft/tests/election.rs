@@ -1,6 +1,6 @@
 //! Elections and the end of leaderships, message by message.
 
-use super::super::{ElectionBias, NotLeader, Role};
+use super::super::{ElectionBias, NotLeader, RaftRole};
 use super::*;
 
 #[test]
@@ -27,7 +27,7 @@ fn a_candidate_votes_for_itself_and_asks_everybody() {
             send(3, vote_request(1, 0, 0)),
         ]
     );
-    assert_eq!((member.role(), member.voted_for()), (Role::Candidate, Some(1)));
+    assert_eq!((member.role(), member.voted_for()), (RaftRole::Candidate, Some(1)));
     assert!(time_to_campaign(&member, 50) >= Span::secs(4), "and tries again after a full timeout");
 }
 
@@ -50,7 +50,7 @@ fn leadership_is_reported_only_when_the_peer_state_is_committed() {
             send(3, peer_state),
         ]
     );
-    assert_eq!((member.role(), member.is_established()), (Role::Leader, false));
+    assert_eq!((member.role(), member.is_established()), (RaftRole::Leader, false));
     assert_eq!(member.leader_since(), Some(ms(60)));
     assert_eq!(
         receive(&mut member, 70, 3, accepted(1, 1)),
@@ -77,9 +77,9 @@ fn a_vote_counts_once() {
     tick(&mut member, 50);
     assert_eq!(receive(&mut member, 60, 2, vote(1, true)), []);
     assert_eq!(receive(&mut member, 60, 2, vote(1, true)), []);
-    assert_eq!(member.role(), Role::Candidate);
+    assert_eq!(member.role(), RaftRole::Candidate);
     receive(&mut member, 60, 5, vote(1, true));
-    assert_eq!(member.role(), Role::Leader);
+    assert_eq!(member.role(), RaftRole::Leader);
 }
 
 #[test]
@@ -136,9 +136,9 @@ fn votes_of_members_that_lost_their_log_count_only_if_all_answered() {
     let mut candidate = new_member(3);
     tick(&mut candidate, 50);
     receive(&mut candidate, 60, 2, empty.clone());
-    assert_eq!(candidate.role(), Role::Candidate, "a majority, but not a trustworthy one");
+    assert_eq!(candidate.role(), RaftRole::Candidate, "a majority, but not a trustworthy one");
     receive(&mut candidate, 60, 3, empty);
-    assert_eq!(candidate.role(), Role::Leader, "everybody");
+    assert_eq!(candidate.role(), RaftRole::Leader, "everybody");
 
     // A brand-new group has nothing to lose: it starts with one member down.
     let mut member = new_member(3);
@@ -168,7 +168,7 @@ fn a_higher_term_makes_a_follower_of_anyone() {
         let out = receive(&mut member, 200, 2, message.clone());
         let lost = Output::LostLeadership { term: 1, why: "saw a higher term" };
         assert_eq!(out.first(), Some(&lost), "{message:?}");
-        assert_eq!((member.role(), member.term()), (Role::Follower, 2), "{message:?}");
+        assert_eq!((member.role(), member.term()), (RaftRole::Follower, 2), "{message:?}");
         assert!(time_to_campaign(&member, 200) >= Span::millis(100));
     }
 }
@@ -185,7 +185,7 @@ fn a_candidate_follows_the_leader_of_its_term() {
             send(3, accepted(1, 1)),
         ]
     );
-    assert_eq!((member.role(), member.voted_for()), (Role::Follower, Some(1)));
+    assert_eq!((member.role(), member.voted_for()), (RaftRole::Follower, Some(1)));
 }
 
 #[test]
@@ -242,7 +242,7 @@ fn leadership_is_not_transferred_to_a_silent_or_lagging_member() {
 
     let mut member = leader();
     assert_eq!(member.step_down(ms(9_000), None, &mut out), Ok(None), "nobody is there");
-    assert_eq!(member.role(), Role::Follower);
+    assert_eq!(member.role(), RaftRole::Follower);
 }
 
 #[test]
@@ -292,11 +292,11 @@ fn a_follower_that_waits_for_entries_lets_one_round_pass() {
     let first = member.next_deadline();
     let mut out = Vec::new();
     member.tick(first, &mut out);
-    assert_eq!((out, member.role()), (vec![], Role::Follower));
+    assert_eq!((out, member.role()), (vec![], RaftRole::Follower));
     let second = member.next_deadline();
     assert!(second.since(first) >= Span::secs(4));
     member.tick(second, &mut Vec::new());
-    assert_eq!(member.role(), Role::Candidate);
+    assert_eq!(member.role(), RaftRole::Candidate);
 }
 
 #[test]
@@ -341,7 +341,11 @@ fn an_election_bias_sets_the_timeout_until_there_is_a_leader() {
     receive(&mut together, 1_500, 2, append(1, 1, (1, 1), &[]));
     assert_eq!(together.next_deadline(), ms(10_000));
     tick(&mut together, 10_000);
-    assert_eq!((together.role(), together.bias()), (Role::Candidate, None), "for one attempt only");
+    assert_eq!(
+        (together.role(), together.bias()),
+        (RaftRole::Candidate, None),
+        "for one attempt only"
+    );
     let mut first = member(ElectionBias::First);
     receive(&mut first, 300, 3, append(2, 1, (1, 1), &[]));
     assert_eq!(first.bias(), None, "another one leads");

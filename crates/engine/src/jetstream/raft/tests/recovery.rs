@@ -1,6 +1,6 @@
 //! Snapshots, crashes and lost disks.
 
-use super::super::Role;
+use super::super::RaftRole;
 use super::*;
 
 fn snapshot(term: u64, last_term: u64, last_index: u64) -> TestMessage {
@@ -66,7 +66,7 @@ fn term_vote_and_log_survive_a_crash() {
     receive(&mut member, 10, 3, vote_request(4, 3, 9));
     assert_eq!(restart(&mut member, 2), []);
     assert_eq!((member.term(), member.voted_for(), terms(&member)), (4, Some(3), vec![1, 1, 3]));
-    assert_eq!((member.role(), member.leader()), (Role::Follower, None));
+    assert_eq!((member.role(), member.leader()), (RaftRole::Follower, None));
     assert_eq!((member.commit(), member.applied()), (2, 2));
     assert!(time_to_campaign(&member, 10_000) >= Span::secs(4));
     assert!(!member.has_quorum(ms(10_000)));
@@ -76,7 +76,7 @@ fn term_vote_and_log_survive_a_crash() {
 fn a_crash_ends_a_leadership_without_any_output() {
     let mut member = leader();
     assert_eq!(restart(&mut member, 1), []);
-    assert_eq!((member.role(), member.leader_since()), (Role::Follower, None));
+    assert_eq!((member.role(), member.leader_since()), (RaftRole::Follower, None));
 }
 
 #[test]

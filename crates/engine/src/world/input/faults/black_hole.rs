@@ -1,6 +1,6 @@
 //! A link is blocked in both directions: nothing passes, and neither end notices.
 
-use super::{BLOCK, Example, FaultKind, MenuTarget, PARTITION, Target, link, partition};
+use super::{BLOCK, Example, FaultKind, FaultMenuTarget, FaultTarget, PARTITION, link, partition};
 
 /// A link is blocked in both directions. In share links it is a partition.
 pub static BLACK_HOLE: FaultKind = FaultKind {
@@ -10,7 +10,7 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
     ],
     icon: BLOCK.icon,
     sentence: "the link {} – {} is blocked both ways",
-    menu_entries: &[MenuTarget::Link.entry("Block traffic both ways")],
+    menu_entries: &[FaultMenuTarget::Link.entry("Block traffic both ways")],
     limit: |world, fault| world.across(&fault.sides()).map(|_| ()),
     active: |kind, world| {
         link::active(kind, world, |link, ends| {
@@ -26,7 +26,7 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
     ..FaultKind::new(
         "black-hole",
         PARTITION.tag,
-        Target::Link,
+        FaultTarget::Link,
         "Silently drop everything between two endpoints",
         |world, fault| {
             let is_silent = true;

@@ -2,14 +2,14 @@
 
 use crate::world::input::apply::for_each_link;
 
-use super::{Example, FaultKind, MenuTarget, Target, link};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget, link};
 
 /// A link is blocked in one direction.
 pub static BLOCK: FaultKind = FaultKind {
     notes: &[link::ENDS_HELP],
     icon: "M8 2.5a5.5 5.5 0 1 0 0 11 5.5 5.5 0 0 0 0-11M4 12l8-8",
     sentence: "the link from {} to {} is blocked",
-    menu_entries: &[MenuTarget::Direction.entry("Block traffic to {}")],
+    menu_entries: &[FaultMenuTarget::Direction.entry("Block traffic to {}")],
     active: |kind, world| {
         link::active(kind, world, |link, [a, b]| match (link.cut, link.blocked) {
             (false, [true, false]) => Some([a, b]),
@@ -26,7 +26,7 @@ pub static BLOCK: FaultKind = FaultKind {
     ..FaultKind::new(
         "block",
         "block",
-        Target::Direction,
+        FaultTarget::Direction,
         "Silently drop everything in one direction",
         |world, fault| {
             for_each_link(world, fault.target_name(), fault.second_end(), |world, from, to| {

@@ -5,7 +5,8 @@ use crate::server::Condition;
 use crate::world::{InputError, World, limits};
 
 use super::{
-    Example, Fault, FaultKind, Levels, MachineCondition, Switch, Target, ValueKind, machine,
+    Example, Fault, FaultKind, FaultOption, FaultTarget, Levels, MachineCondition, ValueKind,
+    machine,
 };
 
 /// One second, in nanoseconds.
@@ -25,7 +26,7 @@ pub static CLOCK: FaultKind = FaultKind {
             steps: &[-3_600 * SECOND, -60 * SECOND, 0, 60 * SECOND, 3_600 * SECOND],
             neutral: "correct",
         },
-        Switch { name: "behind", field: "", help: "Put the clock back instead", adds: "" },
+        FaultOption { name: "behind", field: "", help: "Put the clock back instead", adds: "" },
     ),
     notes: &[
         "Streams use the clock for message timestamps and for max_age. Elections are not",
@@ -61,7 +62,7 @@ pub static CLOCK: FaultKind = FaultKind {
     ..FaultKind::new(
         "clock",
         "clock",
-        Target::Machine,
+        FaultTarget::Machine,
         "Put a server's clock forward or back",
         machine::apply,
     )

@@ -11,7 +11,7 @@ use crate::server::{Condition, Damage, HostedStream, Record, Server};
 use crate::world::input::apply::last_event;
 use crate::world::{InputError, NodeInput, World};
 
-use super::{Example, Fault, FaultKind, MachineCondition, MenuTarget, Target, ValueKind};
+use super::{Example, Fault, FaultKind, FaultMenuTarget, FaultTarget, MachineCondition, ValueKind};
 
 /// A stored message is damaged.
 pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
@@ -23,7 +23,7 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
     icon: "M2.5 4.5a5.5 2.2 0 1 0 11 0 5.5 2.2 0 0 0-11 0M2.5 4.5v7a5.5 2.2 0 0 0 11 0v-7M8.5 6.7L7 9.5h2.5L8 13.5",
     sentence: "a stored message {of} is damaged on {}",
     badge: "damaged message",
-    menu_entries: &[MenuTarget::Server.entry("Damage a stored message")],
+    menu_entries: &[FaultMenuTarget::Server.entry("Damage a stored message")],
     limit: |world, fault| check_has_record(world, fault, "message", middle_message),
     active: |kind, world| active(kind, world, has_damaged_message),
     examples: &[Example {
@@ -48,7 +48,7 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
     icon: CORRUPT_MESSAGE.icon,
     sentence: "the log {of} is damaged on {}",
     badge: "damaged log",
-    menu_entries: &[MenuTarget::Member.entry("Damage its Raft logs")],
+    menu_entries: &[FaultMenuTarget::Member.entry("Damage its Raft logs")],
     limit: |world, fault| check_has_record(world, fault, "Raft log", middle_entry),
     active: |kind, world| active(kind, world, has_damaged_log),
     examples: &[Example {
@@ -79,7 +79,7 @@ const fn corrupt(
             value: |_| None,
             read: |server| i64::from(is_damaged(server)),
         }),
-        ..FaultKind::new(name, tag, Target::SingleServer, help, apply)
+        ..FaultKind::new(name, tag, FaultTarget::SingleServer, help, apply)
     }
 }
 

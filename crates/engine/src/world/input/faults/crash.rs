@@ -5,11 +5,13 @@ use crate::world::input::apply::{for_each_process, is_gone, last_event};
 use crate::world::{Input, InputError, World};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuEntry, MenuTarget, Switch, Target, ValueKind};
+use super::{
+    Example, Fault, FaultKind, FaultMenuTarget, FaultOption, FaultTarget, MenuEntry, ValueKind,
+};
 
 /// A process dies without warning.
 pub static CRASH: FaultKind = FaultKind {
-    value_kind: ValueKind::Switch(Switch {
+    value_kind: ValueKind::Switch(FaultOption {
         name: "lose-disk",
         field: "lose_disk",
         help: "Wipe its disk as well",
@@ -20,8 +22,12 @@ pub static CRASH: FaultKind = FaultKind {
     state: "{} is down",
     badge: "down",
     menu_entries: &[
-        MenuEntry { on: MenuTarget::Server, label: "Kill and wipe the disk", value: LOSE_DISK },
-        MenuTarget::Cluster.entry("Kill all servers"),
+        MenuEntry {
+            on: FaultMenuTarget::Server,
+            label: "Kill and wipe the disk",
+            value: LOSE_DISK,
+        },
+        FaultMenuTarget::Cluster.entry("Kill all servers"),
     ],
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
     active: active_crashes,
@@ -38,7 +44,7 @@ pub static CRASH: FaultKind = FaultKind {
             state: "us-east/n1 is down",
         },
     ],
-    ..FaultKind::new("crash", "crash", Target::Process, "Kill a server or an app", apply)
+    ..FaultKind::new("crash", "crash", FaultTarget::Process, "Kill a server or an app", apply)
 };
 
 /// The value of a crash with which the disk is lost.

@@ -5,7 +5,7 @@ use crate::kernel::OneShotFault;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{CRASH, Example, FaultKind, MenuTarget, Target, one_shot};
+use super::{CRASH, Example, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
 
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
@@ -18,7 +18,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
     icon: CRASH.icon,
     sentence: "{} will be killed between appending the next message and replying",
     badge: "dies after append",
-    menu_entries: &[MenuTarget::Leader.entry("Kill after it appends, before it replies")],
+    menu_entries: &[FaultMenuTarget::Leader.entry("Kill after it appends, before it replies")],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Crash),
     examples: &[Example {
         command: "crash-after-append us-east/n1",
@@ -28,7 +28,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
     ..FaultKind::new(
         "crash-after-append",
         "crash_after_append",
-        Target::Server,
+        FaultTarget::Server,
         "Kill a leader after it appends the next message, before it replies",
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {

@@ -2,7 +2,7 @@
 
 use crate::world::input::apply::for_each_link;
 
-use super::{Example, FaultKind, Target, link};
+use super::{Example, FaultKind, FaultTarget, link};
 
 /// A link is cut.
 pub static CUT: FaultKind = FaultKind {
@@ -19,7 +19,7 @@ pub static CUT: FaultKind = FaultKind {
     ..FaultKind::new(
         "cut",
         "cut",
-        Target::Link,
+        FaultTarget::Link,
         "Cut a link: its connections are closed",
         |world, fault| {
             for_each_link(world, fault.target_name(), fault.second_end(), |world, a, b| {

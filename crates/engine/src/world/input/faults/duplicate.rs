@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultKind, LOSE_ACK, MenuTarget, Target, one_shot};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget, LOSE_ACK, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
@@ -10,7 +10,7 @@ pub static DUPLICATE: FaultKind = FaultKind {
     icon: LOSE_ACK.icon,
     sentence: "{} will send its next message twice",
     badge: "sends twice",
-    menu_entries: &[MenuTarget::App.entry("Send its next message twice")],
+    menu_entries: &[FaultMenuTarget::App.entry("Send its next message twice")],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Twice),
     examples: &[Example {
         command: "duplicate checkout",
@@ -20,7 +20,7 @@ pub static DUPLICATE: FaultKind = FaultKind {
     ..FaultKind::new(
         "duplicate",
         "duplicate",
-        Target::App,
+        FaultTarget::App,
         "Make an app send its next message twice",
         |world, fault| one_shot::apply(world, fault, OneShotFault::Twice),
     )

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::kernel::{EventId, Span};
 use crate::world::{Input, InputError, World};
 
-use super::{Fault, MachineCondition, Target};
+use super::{Fault, FaultTarget, MachineCondition};
 
 /// A kind of fault: an entry of the table.
 pub struct FaultKind {
@@ -14,7 +14,7 @@ pub struct FaultKind {
     /// Its name in share links.
     pub(super) tag: &'static str,
     /// The kind of its target.
-    pub target: Target,
+    pub target: FaultTarget,
     /// How [`Fault::value`] is read.
     pub value_kind: ValueKind,
     /// Its help, in one line.
@@ -65,18 +65,18 @@ pub enum ValueKind {
     /// The fault has no value.
     None,
     /// An option that is on or off.
-    Switch(Switch),
+    Switch(FaultOption),
     /// A duration, in nanoseconds.
     Duration(Levels),
     /// A signed duration, in nanoseconds. At the console, the switch makes it negative.
-    Offset(Levels, Switch),
+    Offset(Levels, FaultOption),
     /// The affected stream: one, or all that the target has.
     Stream,
 }
 
 /// An option of a fault.
 #[derive(Debug, Clone, Copy)]
-pub struct Switch {
+pub struct FaultOption {
     /// Its name at the console and in lessons.
     pub name: &'static str,
     /// Its name in share links.
@@ -108,7 +108,7 @@ pub struct Levels {
 #[derive(Debug, Clone, Copy)]
 pub struct MenuEntry {
     /// The kind of thing whose menu has the entry.
-    pub on: MenuTarget,
+    pub on: FaultMenuTarget,
     /// The label of the entry. `{}` stands for the name of the target.
     pub label: &'static str,
     /// The value that it sets.
@@ -117,7 +117,7 @@ pub struct MenuEntry {
 
 /// The things that have a menu with faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MenuTarget {
+pub enum FaultMenuTarget {
     /// A server that is not down.
     Server,
     /// A server of a cluster of several.
@@ -140,7 +140,7 @@ pub enum MenuTarget {
     Direction,
 }
 
-impl MenuTarget {
+impl FaultMenuTarget {
     /// Returns an entry of this menu that injects a fault without a value.
     pub(super) const fn entry(self, label: &'static str) -> MenuEntry {
         MenuEntry { on: self, label, value: Fault::NO_VALUE }
@@ -152,7 +152,7 @@ impl FaultKind {
     pub(super) const fn new(
         name: &'static str,
         tag: &'static str,
-        target: Target,
+        target: FaultTarget,
         help: &'static str,
         apply: fn(&mut World, &Fault) -> Result<EventId, InputError>,
     ) -> Self {
@@ -220,7 +220,7 @@ impl ValueKind {
     }
 
     /// Returns its switch, if it has one.
-    pub const fn switch(&self) -> Option<&Switch> {
+    pub const fn switch(&self) -> Option<&FaultOption> {
         match self {
             Self::Switch(switch) | Self::Offset(_, switch) => Some(switch),
             _ => None,

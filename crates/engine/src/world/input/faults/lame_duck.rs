@@ -4,7 +4,7 @@ use crate::world::input::apply::for_each_process;
 use crate::world::{Input, NodeInput};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuTarget, Target};
+use super::{Example, Fault, FaultKind, FaultMenuTarget, FaultTarget};
 
 /// A server enters lame duck mode.
 pub static LAME_DUCK: FaultKind = FaultKind {
@@ -18,7 +18,7 @@ pub static LAME_DUCK: FaultKind = FaultKind {
     sentence: "{} enters lame duck mode",
     state: "{} is in lame duck mode",
     badge: "lame duck",
-    menu_entries: &[MenuTarget::Server.entry("Enter lame duck mode")],
+    menu_entries: &[FaultMenuTarget::Server.entry("Enter lame duck mode")],
     active: |kind, world| {
         let lame = world.servers().filter(|(_, _, server)| server.is_lame_duck());
         lame.map(|(id, ..)| kind.fault(vec![world.name(id).to_owned()], Fault::NO_VALUE)).collect()
@@ -32,7 +32,7 @@ pub static LAME_DUCK: FaultKind = FaultKind {
     ..FaultKind::new(
         "lame-duck",
         "lame_duck",
-        Target::Server,
+        FaultTarget::Server,
         "Shut a server down slowly, as SIGUSR2 does: its clients are warned first",
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {

@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultKind, MenuTarget, Target, one_shot};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -13,7 +13,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
     icon: "M2 4h12v8H2zM5.5 5.5l5 5M10.5 5.5l-5 5",
     sentence: "the next ack to or from {} will be dropped",
     badge: "loses an ack",
-    menu_entries: &[MenuTarget::App.entry("Drop its next ack")],
+    menu_entries: &[FaultMenuTarget::App.entry("Drop its next ack")],
     active: |kind, world| one_shot::active(kind, world, OneShotFault::Lose),
     examples: &[Example {
         command: "lose-ack checkout",
@@ -23,7 +23,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
     ..FaultKind::new(
         "lose-ack",
         "lose_ack",
-        Target::App,
+        FaultTarget::App,
         "Drop the next ack to or from an app",
         |world, fault| one_shot::apply(world, fault, OneShotFault::Lose),
     )

@@ -47,7 +47,7 @@ pub use crash::{CRASH, LOSE_DISK};
 pub use crash_after_append::CRASH_AFTER_APPEND;
 pub use cut::CUT;
 pub use duplicate::DUPLICATE;
-pub use kind::{Example, FaultKind, Levels, MenuEntry, MenuTarget, Switch, ValueKind};
+pub use kind::{Example, FaultKind, FaultMenuTarget, FaultOption, Levels, MenuEntry, ValueKind};
 pub use lame_duck::LAME_DUCK;
 pub use lose_ack::LOSE_ACK;
 pub(crate) use machine::MachineCondition;
@@ -59,7 +59,7 @@ pub use slow_disk::SLOW_DISK;
 pub use split_vote::SPLIT_VOTE;
 pub use stop::STOP;
 pub use take_over::TAKE_OVER;
-pub use target::Target;
+pub use target::FaultTarget;
 pub use win::WIN;
 
 /// All kinds of faults, in the order of lists and menus.

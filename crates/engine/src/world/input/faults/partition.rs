@@ -5,11 +5,13 @@ use crate::kernel::EventId;
 use crate::world::input::apply::last_event;
 use crate::world::{InputError, World};
 
-use super::{BLACK_HOLE, CUT, Example, Fault, FaultKind, Switch, Target, ValueKind, link};
+use super::{
+    BLACK_HOLE, CUT, Example, Fault, FaultKind, FaultOption, FaultTarget, ValueKind, link,
+};
 
 /// The links between two or more sides are cut or blocked.
 pub(crate) static PARTITION: FaultKind = FaultKind {
-    value_kind: ValueKind::Switch(Switch {
+    value_kind: ValueKind::Switch(FaultOption {
         name: "silent",
         field: "silent",
         help: "Drop silently (no TCP reset)",
@@ -38,7 +40,7 @@ pub(crate) static PARTITION: FaultKind = FaultKind {
     ..FaultKind::new(
         "partition",
         "partition",
-        Target::Sides,
+        FaultTarget::Sides,
         "Cut all links between two sides, such as n1 and n2,n3",
         |world, fault| separate(world, fault, fault.value != 0),
     )

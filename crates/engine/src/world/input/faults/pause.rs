@@ -5,14 +5,14 @@ use crate::world::Input;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultKind, MenuTarget, Target};
+use super::{Example, Fault, FaultKind, FaultMenuTarget, FaultTarget};
 
 /// A process freezes.
 pub static PAUSE: FaultKind = FaultKind {
     icon: "M5.5 3v10M10.5 3v10",
     sentence: "{} is paused",
     badge: "paused",
-    menu_entries: &[MenuTarget::Cluster.entry("Pause all servers")],
+    menu_entries: &[FaultMenuTarget::Cluster.entry("Pause all servers")],
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
     active: |kind, world| {
         let paused = world.processes().filter(|(_, state)| *state == ProcState::Paused);
@@ -27,7 +27,7 @@ pub static PAUSE: FaultKind = FaultKind {
     ..FaultKind::new(
         "pause",
         "pause",
-        Target::Process,
+        FaultTarget::Process,
         "Pause a server or an app",
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| world.sim.pause(process))

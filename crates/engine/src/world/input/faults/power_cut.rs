@@ -4,7 +4,7 @@ use crate::kernel::Loss;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultKind, MenuTarget, Target};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget};
 
 /// The power of a server fails.
 pub static POWER_CUT: FaultKind = FaultKind {
@@ -17,8 +17,8 @@ pub static POWER_CUT: FaultKind = FaultKind {
     icon: "M9 1.5L3.5 9H8l-1 5.5L12.5 7H8z",
     sentence: "{} loses power",
     menu_entries: &[
-        MenuTarget::Server.entry("Cut the power"),
-        MenuTarget::Cluster.entry("Cut the power to all servers"),
+        FaultMenuTarget::Server.entry("Cut the power"),
+        FaultMenuTarget::Cluster.entry("Cut the power to all servers"),
     ],
     examples: &[Example {
         command: "power-cut us-east/n1",
@@ -28,7 +28,7 @@ pub static POWER_CUT: FaultKind = FaultKind {
     ..FaultKind::new(
         "power-cut",
         "power_cut",
-        Target::Server,
+        FaultTarget::Server,
         "Cut the power: a server dies and loses what was not flushed to its disk",
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {

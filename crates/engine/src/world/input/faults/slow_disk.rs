@@ -4,7 +4,7 @@ use crate::kernel::Span;
 use crate::server::Condition;
 use crate::world::{InputError, limits};
 
-use super::{Example, FaultKind, Levels, MachineCondition, Target, ValueKind, machine};
+use super::{Example, FaultKind, FaultTarget, Levels, MachineCondition, ValueKind, machine};
 
 /// One millisecond, in nanoseconds.
 const MILLISECOND: i64 = 1_000_000;
@@ -47,7 +47,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
     ..FaultKind::new(
         "slow-disk",
         "slow_disk",
-        Target::Machine,
+        FaultTarget::Machine,
         "Make a server's disk slow",
         machine::apply,
     )

@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultKind, MenuTarget, Target, ValueKind, WIN, election};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, WIN, election};
 
 /// The next vote is split.
 pub static SPLIT_VOTE: FaultKind = FaultKind {
@@ -13,8 +13,8 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
     icon: WIN.icon,
     sentence: "the next vote {of} will be split",
     menu_entries: &[
-        MenuTarget::Stream.entry("Split its next vote"),
-        MenuTarget::Voters.entry("Split the next vote"),
+        FaultMenuTarget::Stream.entry("Split its next vote"),
+        FaultMenuTarget::Voters.entry("Split the next vote"),
     ],
     active: |kind, world| {
         election::active(kind, world, ElectionBias::Together, |server| world.cluster_name(server))
@@ -34,7 +34,7 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
     ..FaultKind::new(
         "split-vote",
         "split_vote",
-        Target::Cluster,
+        FaultTarget::Cluster,
         "Make the first round of the next election end without a winner",
         |world, fault| {
             election::apply(world, fault.target_name(), fault, |_| ElectionBias::Together)

@@ -4,14 +4,14 @@ use crate::world::NodeInput;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultKind, MenuTarget, Target};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget};
 
 /// A server is shut down in an orderly way.
 pub static STOP: FaultKind = FaultKind {
     notes: &[LEADER_HELP_LINE_1, LEADER_HELP_LINE_2],
     icon: "M4 4h8v8H4z",
     sentence: "{} is shut down",
-    menu_entries: &[MenuTarget::Server.entry("Shut down gracefully")],
+    menu_entries: &[FaultMenuTarget::Server.entry("Shut down gracefully")],
     examples: &[Example {
         command: "stop us-east/n1",
         json: r#"{"input":"stop","process":"us-east/n1"}"#,
@@ -20,7 +20,7 @@ pub static STOP: FaultKind = FaultKind {
     ..FaultKind::new(
         "stop",
         "stop",
-        Target::Server,
+        FaultTarget::Server,
         "Shut a server down gracefully: it first hands over leadership",
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {

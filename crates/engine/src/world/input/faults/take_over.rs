@@ -3,7 +3,7 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{Example, FaultKind, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -14,7 +14,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
     ],
     icon: "M2 8h11M9 4l4 4-4 4",
     sentence: "{} is asked to take over as the leader {of}",
-    menu_entries: &[MenuTarget::MetaFollower.entry("Make it the meta leader")],
+    menu_entries: &[FaultMenuTarget::MetaFollower.entry("Make it the meta leader")],
     limit: election::check_has_voters,
     examples: &[
         Example {
@@ -31,7 +31,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
     ..FaultKind::new(
         "take-over",
         "take_over",
-        Target::SingleServer,
+        FaultTarget::SingleServer,
         "Make a leader step down in favour of a server",
         |world, fault| {
             let to = world.find("server", fault.target_name())?;

@@ -14,7 +14,7 @@ pub(super) const LEADER_HELP_LINE_2: &str =
 
 /// The kind of target of a fault. Where a cluster is allowed, it stands for all its servers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Target {
+pub enum FaultTarget {
     /// A server, an app or a cluster.
     Process,
     /// A server or a cluster.
@@ -35,7 +35,7 @@ pub enum Target {
     Sides,
 }
 
-impl Target {
+impl FaultTarget {
     /// Returns the names of the fields for it in share links.
     pub(super) const fn fields(self) -> &'static [&'static str] {
         match self {

@@ -2,7 +2,7 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultKind, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election};
 
 /// A server wins the next election.
 pub static WIN: FaultKind = FaultKind {
@@ -14,7 +14,7 @@ pub static WIN: FaultKind = FaultKind {
     icon: "M3 13h10M3 10.5L2 4l3.5 3L8 3l2.5 4L14 4l-1 6.5z",
     sentence: "{} is favoured in the next election {of}",
     badge: "favoured",
-    menu_entries: &[MenuTarget::Member.entry("Favour it in the next election")],
+    menu_entries: &[FaultMenuTarget::Member.entry("Favour it in the next election")],
     limit: election::check_has_voters,
     active: |kind, world| {
         election::active(kind, world, ElectionBias::First, |server| world.name(server).to_owned())
@@ -34,7 +34,7 @@ pub static WIN: FaultKind = FaultKind {
     ..FaultKind::new(
         "win",
         "favour",
-        Target::SingleServer,
+        FaultTarget::SingleServer,
         "Give a server a head start in the next election",
         |world, fault| {
             let winner = world.find("process", fault.target_name())?;

@@ -5,7 +5,7 @@ use std::task::Poll;
 
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::World;
-use windtunnel_query::pending::{Awaited, Pending};
+use windtunnel_query::pending::{Pending, PendingThing};
 
 use crate::player::playback::Playback;
 use crate::player::playback::action_state::ActionState;
@@ -142,7 +142,7 @@ impl Clock {
         let now = world.now();
         let is_long = |it: &Pending| {
             let counts_down = match &it.awaited {
-                Awaited::Work(work) => work.deadline().is_some(),
+                PendingThing::Work(work) => work.deadline().is_some(),
                 _ => true,
             };
             it.due.time().is_some_and(|end| !counts_down || end > now + LAST_SECONDS)

@@ -22,7 +22,7 @@ use crate::player::narration::pick_moments;
 use crate::player::playback::Playback;
 use crate::player::playback::action_state::ActionState;
 use crate::player::policy::{Rest, Telling};
-use crate::player::timeline::moments::{Moment, Reason};
+use crate::player::timeline::moments::{Moment, MomentReason};
 use crate::player::timeline::{Cursor, Destination};
 
 /// The screen time after which a search for the next event shows its progress, in milliseconds.
@@ -295,7 +295,7 @@ impl Lookahead {
         if let Some(divergence) = playback.lesson.check_progress(&playback.timeline, self.log_len) {
             if self.until == Until::Effects && divergence.log_len > self.log_len {
                 // The learner has done the task, and sees its effects before the lesson leaves their world.
-                moments.retain(|moment| moment.reason == Reason::Action);
+                moments.retain(|moment| moment.reason == MomentReason::Action);
                 to = moments.last().map_or(self.from, |last| last.cursor);
                 playback.lesson.postpone(divergence);
             } else if playback.lesson.can_switch_world(divergence.log_len) {
@@ -384,7 +384,8 @@ impl Lookahead {
                 self.horizon = moment.cursor.at + MESSAGE_TRANSIT_TIME;
             }
             // An expiry counts only when the user has asked to let time pass.
-            let is_ignored_expiry = moment.reason == Reason::Expiry && self.until != Until::Next;
+            let is_ignored_expiry =
+                moment.reason == MomentReason::Expiry && self.until != Until::Next;
             let is_call_complete = self.is_call && self.settled_at.is_some();
             if moment.matters(self.busy) && !is_ignored_expiry && !is_call_complete {
                 has_new_effects |= self.kinds.insert(moment.kind());

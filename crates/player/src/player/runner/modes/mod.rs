@@ -14,7 +14,7 @@ use crate::player::narration::recorder::Purpose;
 pub(crate) use clock::Clock;
 pub(crate) use highlights::Highlights;
 pub(crate) use lookahead::{AtTurn, Lookahead, LookaheadEnd, Showing, Until};
-pub(crate) use run::{CONDITION_LIMIT, Goal, Run};
+pub(crate) use run::{ActiveRun, CONDITION_LIMIT, Goal};
 pub(crate) use seek::Seek;
 pub(crate) use testing::Testing;
 
@@ -31,7 +31,7 @@ pub(crate) enum Mode {
     /// Known events are shown by their highlights.
     Highlights(Highlights),
     /// The world runs to a goal as fast as possible.
-    Run(Box<Run>),
+    Run(Box<ActiveRun>),
     /// The effects of an action are run at once, to show their highlights afterwards.
     Lookahead(Box<Lookahead>),
     /// The cursor goes to a known moment.

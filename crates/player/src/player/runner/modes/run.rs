@@ -46,7 +46,7 @@ pub(crate) enum Goal {
 
 /// A run under way.
 #[derive(Debug)]
-pub(crate) struct Run {
+pub(crate) struct ActiveRun {
     pub(crate) goal: Goal,
     /// The moment at which it began.
     pub(crate) from: Cursor,
@@ -62,7 +62,7 @@ pub(crate) struct Run {
     checks: u32,
 }
 
-impl Run {
+impl ActiveRun {
     /// Begins a run at the cursor.
     pub(crate) fn new(goal: Goal, timeline: &Timeline) -> Self {
         let from = timeline.cursor();

@@ -291,7 +291,9 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
     let saved = page.player.save(Limits::SAVED);
     saved.encode_within(Limits::SAVED).unwrap();
-    for player in [&mut other.player, &mut Player::open(Source::from_saved(saved, None)).unwrap()] {
+    for player in
+        [&mut other.player, &mut Player::open(SessionSource::from_saved(saved, None)).unwrap()]
+    {
         assert!(player.view_model().notice.unwrap().contains("only its code"));
     }
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });

@@ -11,7 +11,7 @@ fn restored(version: &'static str, code: &str) -> Page {
     old.start(code);
     old.settle();
     let saved = old.player.save(Limits::SAVED);
-    let player = Player::open(Source::from_saved(saved, None)).unwrap();
+    let player = Player::open(SessionSource::from_saved(saved, None)).unwrap();
     let mut page = Page::with_player(player);
     assert_eq!(page.player.view_model().notice, None, "the replay needs no library");
     page

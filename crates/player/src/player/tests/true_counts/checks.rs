@@ -10,7 +10,7 @@ use super::publishes::{Knowledge, MessageId};
 use super::recount::{Place, Recount};
 
 /// A message, and a stream that will never get a copy of it.
-pub(super) type Miss = (MessageId, StreamKey);
+pub(super) type UncopiedMessage = (MessageId, StreamKey);
 
 /// A world with its results and its recount.
 pub(super) struct Comparison<'a> {
@@ -45,7 +45,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns the misses of the results, except of messages that their publishers may try again.
-    pub(super) fn final_misses(&self) -> BTreeSet<Miss> {
+    pub(super) fn final_misses(&self) -> BTreeSet<UncopiedMessage> {
         let mut misses = BTreeSet::new();
         for place in &self.recount.places {
             if self.knowledge.get(&place.message) != Some(&Knowledge::Acknowledged) {

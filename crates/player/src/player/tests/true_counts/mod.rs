@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_console::console_for;
 use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
-use windtunnel_lesson::playground::{self, Published};
+use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_query::copies::flow::{Flow, FlowState};
 
 use super::past::choose;
@@ -81,7 +81,7 @@ impl Visit {
     fn new(seed: u64, talks: &mut Talks) -> Self {
         let mut rng = Rng::new(seed).fork("lines");
         let published = match seed % 3 {
-            1 => Published::find(WITH_COPIES[rng.below(2) as usize]).unwrap(),
+            1 => PublishedPlayground::find(WITH_COPIES[rng.below(2) as usize]).unwrap(),
             _ => playground::ALL[rng.below(playground::ALL.len() as u64) as usize],
         };
         let mut visitor = Visitor::new(published, seed);
@@ -145,7 +145,7 @@ impl Visit {
     }
 
     /// Checks a world, and returns its misses.
-    fn check(&mut self, world: &World) -> Result<BTreeSet<checks::Miss>, String> {
+    fn check(&mut self, world: &World) -> Result<BTreeSet<checks::UncopiedMessage>, String> {
         self.recount.read(world);
         let comparison = Comparison::new(world, &self.recount);
         comparison.check()?;
