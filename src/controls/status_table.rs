@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_query::availability::StatusTableView;
+use windtunnel_query::outages::availability::StatusTableView;
 use windtunnel_shapes::html;
 
-use crate::state::announcer::Topic;
+use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::svg::optional_markup;
 
@@ -19,7 +19,9 @@ pub(crate) fn StatusTable() -> impl IntoView {
     Effect::new(move |before: Option<Option<Arc<StatusTableView>>>| {
         let now = current.get()?;
         if let Some(before) = before.flatten().filter(|before| before.table == now.table) {
-            player.announcer.append(Topic::StatusTable, &describe_changes(&before, &now));
+            player
+                .announcer
+                .append(AnnouncementPart::StatusTable, &describe_changes(&before, &now));
         }
         Some(now)
     });

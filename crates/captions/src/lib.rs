@@ -36,13 +36,13 @@ use windtunnel_engine::world::{Event, Note};
 use windtunnel_events::kinds;
 use windtunnel_events::step_index::Hop;
 use windtunnel_model::Caption;
-use windtunnel_query::notes::server_note;
+use windtunnel_query::events::notes::server_note;
 
 pub use idle::{beginning, failed_press};
 pub use input::describe_call;
 pub use input_summary::describe_input;
 pub use input_summary::input_sentence;
-pub use story::topic::{MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, Role, Topic};
+pub use story::topic::{MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, StoryRole, Topic};
 pub use story::{Story, StoryKind, harmed_stream, story};
 
 /// The beginning of the sentence for an event that has none of its own.

@@ -2,7 +2,7 @@
 
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
-use windtunnel_engine::jetstream::sourcing::Kind;
+use windtunnel_engine::jetstream::sourcing::SourcingKind;
 use windtunnel_engine::kernel::{EventKind, ProcId};
 use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::server::{self, Frame, GatewayOp, LeafOp, Removal, RemovedMessage, RouteOp};
@@ -13,8 +13,8 @@ use windtunnel_events::message_trace::TraceHop;
 use windtunnel_events::pulls_and_acks::{AckMessage, Pull};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_model::traffic_class::Class;
-use windtunnel_query::format::count;
 use windtunnel_query::names::SentFrame;
+use windtunnel_text::count;
 
 use super::{HopEvents, bucket};
 
@@ -153,8 +153,11 @@ pub(crate) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             super::consumer::note(past, event, stream, consumer, what)
         }
         Note::Sourcing { stream, origin, kind, what, .. } => {
-            let behalf =
-                if *kind == Kind::Mirror { ", on behalf of mirror " } else { ", on behalf of " };
+            let behalf = if *kind == SourcingKind::Mirror {
+                ", on behalf of mirror "
+            } else {
+                ", on behalf of "
+            };
             let out = in_stream(behalf, stream).text(", ");
             super::sourcing::note(out, origin, *kind, what)
         }

@@ -4,13 +4,14 @@ use unicode_width::UnicodeWidthStr;
 
 use windtunnel_samples::Language;
 
-use super::condition::{Condition, Operator, Query, Selector, Term, Test, Value};
+use super::condition::{Condition, ConditionTest, ConditionValue, Operator, Query, Selector, Term};
 use super::error::Diagnostic;
 use super::guessing;
+use super::mentions::{self, shown_prose};
 use super::model::{Goal, Lesson, LessonAction, Part};
 
 use super::play::Playthrough;
-use super::prose::{self, StyledText, Target};
+use super::prose::{self, LinkTarget, StyledText};
 
 /// The number of characters of code that fit on a line beside a lesson.
 pub const WIDTH: usize = 60;
@@ -22,15 +23,17 @@ pub fn for_text(lesson: &Lesson) -> Vec<Diagnostic> {
         let why = "write takeaway: in the front matter, with what the reader has learnt in one or two lines";
         warnings.push(Diagnostic::new(1, why));
     }
-    let mut seen =
-        SeenText::new(&[format!("{:?}", lesson.topology), actions_as_text(&lesson.setup)]);
+    let mut seen = SeenText::new(&[
+        mentions::in_data(&lesson.topology).join("\n"),
+        actions_as_text(&lesson.setup),
+    ]);
     let mut had_task = false;
     for step in &lesson.steps {
         let mut had_task_in_step = false;
         seen.read(&step.title);
         for item in &step.items {
             let at_item = |what: String| Diagnostic::new(item.line, what);
-            for words in texts(&item.part) {
+            for words in shown_prose(&item.part) {
                 warnings.extend(long_words(words).map(too_wide_warning).map(at_item));
             }
             warnings.extend(relative_link(&item.part).map(at_item));
@@ -76,8 +79,8 @@ pub fn for_samples(play: &Playthrough) -> Vec<Diagnostic> {
 
 /// Warns about a link that works only where the lesson has an address.
 fn relative_link(part: &Part) -> Option<String> {
-    texts(part).into_iter().flatten().find_map(|words| match &words.target {
-        Some(Target::Relative(path)) => Some(format!(
+    shown_prose(part).into_iter().flatten().find_map(|words| match &words.target {
+        Some(LinkTarget::Relative(path)) => Some(format!(
             "{path} is relative to the lesson's file. In this preview, in a link and in a package, there \
              is no file; for those, write https://…"
         )),
@@ -96,14 +99,17 @@ fn too_wide_warning(text: &str) -> String {
 
 /// Returns whether a test compares a number that grows with every action to a fixed number, unless `is_fine`
 /// accepts that operator and number.
-fn compares_count_to_literal(test: &Test, is_fine: impl Fn(Operator, u64) -> bool) -> bool {
+fn compares_count_to_literal(
+    test: &ConditionTest,
+    is_fine: impl Fn(Operator, u64) -> bool,
+) -> bool {
     let counts = match &test.left {
         Query::Of(_, property) => property.attribute.counts,
         Query::Event { .. } => true,
         Query::Elapsed | Query::Looked(_) | Query::Result(_) => false,
     };
     match &test.right {
-        Some((operator, Term::Literal(Value::Number(number)))) => {
+        Some((operator, Term::Literal(ConditionValue::Number(number)))) => {
             counts && !is_fine(*operator, *number)
         }
         _ => false,
@@ -114,7 +120,7 @@ fn compares_count_to_literal(test: &Test, is_fine: impl Fn(Operator, u64) -> boo
 /// once, misses it.
 fn fixed_count_in_goal(condition: &Condition) -> Option<Diagnostic> {
     let is_fine = |operator, number| number == 0 || (operator, number) == (Operator::AtLeast, 1);
-    let is_event = |test: &Test| matches!(test.left, Query::Event { .. });
+    let is_event = |test: &ConditionTest| matches!(test.left, Query::Event { .. });
     let is_more = |operator| matches!(operator, Operator::More | Operator::AtLeast);
     let test = condition.tests.iter().find(|test| {
         compares_count_to_literal(test, |operator, number| {
@@ -159,7 +165,7 @@ fn unmentioned_names(goal: &Goal, seen: &SeenText) -> Vec<Diagnostic> {
                 Query::Event { words, .. } => names.extend(words.iter().map(String::as_str)),
                 Query::Elapsed | Query::Result(_) => {}
             }
-            if let Some((_, Term::Literal(Value::Text(text)))) = &test.right {
+            if let Some((_, Term::Literal(ConditionValue::Text(text)))) = &test.right {
                 names.push(text);
             }
         }
@@ -210,7 +216,7 @@ impl SeenText {
     }
 
     fn read_part(&mut self, part: &Part) {
-        for words in texts(part) {
+        for words in shown_prose(part) {
             self.read(&prose::plain(words));
         }
         if let Part::Do(actions) = part {
@@ -230,29 +236,9 @@ impl SeenText {
     }
 }
 
-/// Returns the debug output of actions, in which names can be searched for.
+/// Returns the texts of actions as lines, in which names can be searched for.
 fn actions_as_text(actions: &[LessonAction]) -> String {
-    actions.iter().map(|action| format!("{:?}\n", action.kind)).collect()
-}
-
-/// Returns the text that a part shows at first; a hint is shown only on request.
-pub(super) fn texts(part: &Part) -> Vec<&[StyledText]> {
-    match part {
-        Part::Prose(block) => block.texts(),
-        Part::Ask(ask) => {
-            let choices = ask.choices.iter().map(|choice| choice.label.as_slice());
-            std::iter::once(ask.question.as_slice()).chain(choices).collect()
-        }
-        Part::Goal(goal) => vec![&goal.task],
-        Part::Do(_)
-        | Part::Until(_)
-        | Part::Check(_)
-        | Part::Code(_)
-        | Part::Controls(_)
-        | Part::Captions(_)
-        | Part::Chart(_)
-        | Part::Status(_) => Vec::new(),
-    }
+    actions.iter().flat_map(mentions::in_action).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns the words that do not fit on a line and cannot be broken.

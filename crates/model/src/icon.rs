@@ -1,6 +1,6 @@
 //! The names of icons, and the choice of an icon for an action. The crate `shapes` has the drawings.
 
-use super::inspection::ActionKind;
+use super::inspection::InspectorActionKind;
 use windtunnel_engine::world::faults::FaultIcon;
 
 /// The command groups that precede the verb in a console line.
@@ -88,15 +88,15 @@ pub enum Icon {
 
 impl Icon {
     /// Returns the icon of an action.
-    pub const fn for_action(kind: ActionKind) -> Self {
+    pub const fn for_action(kind: InspectorActionKind) -> Self {
         match kind {
-            ActionKind::Fault(kind) => Self::Fault(kind.icon),
-            ActionKind::Restart => Self::Restart,
-            ActionKind::Resume | ActionKind::On => Self::Play,
-            ActionKind::Heal => Self::Plus,
-            ActionKind::Publish => Self::Send,
-            ActionKind::Off => Self::Fault(FaultIcon::Stop),
-            ActionKind::Remove => Self::Close,
+            InspectorActionKind::Fault(kind) => Self::Fault(kind.icon),
+            InspectorActionKind::Restart => Self::Restart,
+            InspectorActionKind::Resume | InspectorActionKind::On => Self::Play,
+            InspectorActionKind::Heal => Self::Plus,
+            InspectorActionKind::Publish => Self::Send,
+            InspectorActionKind::Off => Self::Fault(FaultIcon::Stop),
+            InspectorActionKind::Remove => Self::Close,
         }
     }
 

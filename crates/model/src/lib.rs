@@ -35,6 +35,7 @@ pub mod palette;
 mod path;
 mod playback;
 mod program;
+mod rounding;
 mod stage;
 mod stream_row;
 mod timer;
@@ -63,21 +64,22 @@ pub use fragment_numbers::FragmentNumbers;
 pub use geometry::{Anchor, Label, LayoutHints, Pill, Point, Rect, TextStyle};
 pub use icon::Icon;
 pub use inspection::{
-    Action, ActionKind, Badge, EntryCell, Fact, Inspection, LogMark, LogRow, Reason, ReplicaCells,
-    Row, Section, SettingRow, SettingsPanel, ShownAs, Stat, StoredEntry, StripCell, StripState,
-    Tab, TimeLeft,
+    Action, Badge, CauseStep, EntryCell, Fact, Inspection, InspectorActionKind, LogMark, LogRow,
+    ReplicaCells, Row, Section, SettingRow, SettingsPanel, ShownAs, Stat, StoredEntry, StripCell,
+    StripState, Tab, TimeLeft,
 };
 pub use journey::{Following, JourneyRow, JourneyView, StatusLine};
 pub use lane::{ConsumerLane, LaneMark, MarkCount, MarkLook, MarkState, MarkStyle};
 pub use legend::{Legend, Sign};
 pub use link::BAND_CLEARANCE;
-pub use link::{LinkKind, LinkLine, LinkState};
+pub use link::{LinkLine, LinkLineKind, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS_SIZE};
 pub use motion::{Motion, Packet, Pulse};
 pub use palette::Tone;
 pub use path::Path;
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};
 pub use program::{ProgramState, ProgramView, Programs};
+pub use rounding::{decimal, px, rounded};
 pub use stage::{ClusterPanel, ServerHex, Stage};
 pub use stream_row::{Column, ReplicaRow, StreamRow};
 pub use timer::{Countdown, Timer, TimerKind, TimerLook};
@@ -133,13 +135,13 @@ pub struct ViewModel {
     /// The controls of the playground, or of the lesson's step.
     pub controls: Option<Arc<controls::ControlsView>>,
     /// The status table of the playground or the lesson.
-    pub status_table: Option<Arc<windtunnel_query::availability::StatusTableView>>,
+    pub status_table: Option<Arc<windtunnel_query::outages::availability::StatusTableView>>,
     /// The chart of the playground.
     pub chart: Option<Arc<ChartView>>,
     /// The user's programs.
     pub programs: Arc<Programs>,
     /// The seed and the digest of the run.
-    pub status: Status,
+    pub status: RunIdentity,
     /// A notice for the user: an input could not be carried out.
     pub notice: Option<String>,
 }
@@ -176,7 +178,7 @@ impl ViewModel {
 
 /// The numbers by which two runs can be compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Status {
+pub struct RunIdentity {
     /// The world's seed.
     pub seed: u64,
     /// The number of events up to this moment.

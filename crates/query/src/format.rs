@@ -1,10 +1,6 @@
-//! Numbers, times and bytes in readable form.
-
-use std::str::Utf8Error;
+//! Times, sizes and the properties of links in readable form.
 
 use windtunnel_engine::kernel::{LinkSpec, Span, Time};
-
-pub use windtunnel_diagnosis::{count, list};
 
 /// Returns minutes, seconds and milliseconds: `00:04.312`. From an hour on, hours as well.
 pub fn clock(now: Time) -> String {
@@ -76,11 +72,6 @@ pub fn time_left(span: Span) -> String {
     brief(Span::secs(span.0.div_ceil(1_000_000_000)))
 }
 
-/// Returns a number with thousands separators: `1,284`.
-pub fn grouped(number: u64) -> String {
-    windtunnel_console::comma(number.into())
-}
-
 /// Returns a number of bytes: `12 B`, `1.5 KiB`, `128 KiB`.
 pub fn size(bytes: u64) -> String {
     const UNITS: [(u64, &str); 3] = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
@@ -94,115 +85,6 @@ pub fn size(bytes: u64) -> String {
         }
     }
     format!("{bytes} B")
-}
-
-/// Returns a coordinate or a length in a picture, rounded to a tenth.
-pub fn px(value: f64) -> f64 {
-    rounded(value, 1)
-}
-
-/// Returns a number rounded to at most this many decimals, for SVG and CSS: never `-0`, `NaN` or `inf`.
-pub fn rounded(value: f64, decimals: i32) -> f64 {
-    let unit = 10_f64.powi(decimals);
-    let rounded = (value * unit).round() / unit;
-    if rounded.is_normal() { rounded } else { 0.0 }
-}
-
-/// Returns [`rounded`] as text. A picture has thousands of numbers, and this is several times faster than
-/// formatting a float.
-pub fn decimal(value: f64, decimals: u32) -> String {
-    let scaled = (value * f64::from(10_u32.pow(decimals))).round();
-    let mut rest = if scaled.is_finite() { scaled.abs() as u64 } else { 0 };
-    let is_negative = rest > 0 && value < 0.0;
-    let mut decimals = decimals;
-    while decimals > 0 && rest.is_multiple_of(10) {
-        (rest, decimals) = (rest / 10, decimals - 1);
-    }
-    // The digits are produced in reverse order.
-    let mut text = Vec::with_capacity(8);
-    for place in 0.. {
-        if place == decimals && place > 0 {
-            text.push(b'.');
-        }
-        text.push(b'0' + (rest % 10) as u8);
-        rest /= 10;
-        if rest == 0 && place >= decimals {
-            break;
-        }
-    }
-    if is_negative {
-        text.push(b'-');
-    }
-    text.reverse();
-    String::from_utf8(text).unwrap_or_default()
-}
-
-/// The maximum number of bytes shown of data that is not UTF-8.
-const MAX_BINARY_BYTES: usize = 120;
-
-/// Returns bytes as text of at most `max_chars` characters, with control characters escaped. Data that is not
-/// UTF-8 is shown byte by byte. Only the start of a long input is examined.
-pub fn escaped(bytes: &[u8], max_chars: usize) -> String {
-    // A character has at most four bytes. One extra character shows whether the text is truncated.
-    let head = &bytes[..bytes.len().min(max_chars.saturating_mul(4).saturating_add(4))];
-    let is_cut_mid_char =
-        |error: &Utf8Error| error.error_len().is_none() && head.len() < bytes.len();
-    let text = match std::str::from_utf8(head) {
-        Err(error) if is_cut_mid_char(&error) => std::str::from_utf8(&head[..error.valid_up_to()]),
-        other => other,
-    };
-    let mut output = String::new();
-    let is_truncated = match text {
-        Ok(text) => {
-            for c in text.chars().take(max_chars) {
-                push_visible(&mut output, c);
-            }
-            text.chars().nth(max_chars).is_some()
-        }
-        Err(_) => {
-            let shown = max_chars.min(MAX_BINARY_BYTES);
-            for byte in bytes.iter().take(shown) {
-                match char::from(*byte) {
-                    c if c.is_ascii() => push_visible(&mut output, c),
-                    _ => output.push_str(&format!("\\x{byte:02x}")),
-                }
-            }
-            bytes.len() > shown
-        }
-    };
-    if is_truncated {
-        output.push('…');
-    }
-    output
-}
-
-/// Appends a character, or its escape sequence if it is a control character.
-fn push_visible(out: &mut String, c: char) {
-    match c {
-        '\r' => out.push_str("\\r"),
-        '\n' => out.push_str("\\n"),
-        '\t' => out.push_str("\\t"),
-        c if c.is_control() => out.push_str(&format!("\\x{:02x}", c as u32)),
-        c => out.push(c),
-    }
-}
-
-/// Returns a small number as a word: `two`; others in digits.
-pub fn spelled(number: u64) -> String {
-    const WORDS: [&str; 11] =
-        ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
-    let word = usize::try_from(number).ok().and_then(|number| WORDS.get(number));
-    word.map_or_else(|| grouped(number), |word| (*word).to_owned())
-}
-
-/// Truncates a text to at most `max_chars` characters, including the ellipsis.
-pub fn short(text: &str, max_chars: usize) -> String {
-    if text.len() <= max_chars || text.chars().nth(max_chars).is_none() {
-        return text.to_owned();
-    }
-    let mut truncated: String = text.chars().take(max_chars.saturating_sub(1)).collect();
-    truncated.push('…');
-    truncated
 }
 
 /// Formats a latency or jitter. Zero is "0 ms", to match the usual values.
@@ -229,37 +111,15 @@ pub fn link_properties(spec: &LinkSpec) -> String {
 pub fn loss(spec: &LinkSpec) -> String {
     let percent = f64::from(spec.loss.numerator) / f64::from(spec.loss.denominator.max(1)) * 100.0;
     if percent >= 1.0 || percent == 0.0 {
-        format!("{} %", rounded(percent, 0))
+        format!("{} %", percent.round())
     } else {
-        format!("{} %", px(percent))
+        format!("{} %", (percent * 10.0).round() / 10.0)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_decimal_reads_like_the_rounded_float() {
-        let edge_cases = [f64::NAN, f64::INFINITY, -0.0, -0.004, 0.05, 1e9, 100.0, -100.04];
-        for value in (-3_000..3_000).map(|n| f64::from(n) * 0.037).chain(edge_cases) {
-            for decimals in 0..3_u8 {
-                let float = rounded(value, decimals.into()).to_string();
-                assert_eq!(decimal(value, decimals.into()), float);
-            }
-        }
-    }
-
-    #[test]
-    fn rounding_never_yields_negative_zero_or_nan() {
-        let written = |value, decimals| rounded(value, decimals).to_string();
-        let cases = [(12.54, "12.5"), (-3.04, "-3"), (-0.04, "0"), (0.05, "0.1"), (9.96, "10")];
-        for (value, text) in cases {
-            assert_eq!(px(value).to_string(), text);
-        }
-        assert_eq!((written(1.005, 3), written(0.2, 3)), ("1.005".to_owned(), "0.2".to_owned()));
-        assert_eq!((written(7.5, 0), written(f64::NAN, 1)), ("8".to_owned(), "0".to_owned()));
-    }
 
     #[test]
     fn times_are_written_as_on_the_playback_bar() {
@@ -277,35 +137,10 @@ mod tests {
     }
 
     #[test]
-    fn numbers_and_sizes_are_readable() {
-        assert_eq!(grouped(1_284), "1,284");
-        assert_eq!(grouped(999), "999");
-        assert_eq!(grouped(1_000_000), "1,000,000");
+    fn sizes_are_readable() {
         assert_eq!(size(210), "210 B");
         assert_eq!(size(1_536), "1.5 KiB");
         assert_eq!(size(200 << 10), "200 KiB");
         assert_eq!(size(64 << 20), "64 MiB");
-        assert_eq!(count(1, "message"), "1 message");
-        assert_eq!([1, 2].map(|n| count(n, "retry")), ["1 retry", "2 retries"]);
-        assert_eq!(list(&["a", "b", "c"]), "a, b and c");
-    }
-
-    #[test]
-    fn only_the_beginning_of_binary_data_is_shown() {
-        assert_eq!(escaped(b"\x89PNG\r\n\x1a\n", 99), "\\x89PNG\\r\\n\\x1a\\n");
-        assert_eq!(escaped(b"\xe2\x82", 99), "\\xe2\\x82", "half a character");
-        let chunk: Vec<u8> = (0..131_072_u32).map(|n| ((n * 167) >> 3) as u8).collect();
-        let shown = escaped(&chunk, 4_000);
-        assert!(shown.len() < 5 * MAX_BINARY_BYTES && shown.ends_with('…'), "{shown}");
-    }
-
-    #[test]
-    fn invisible_bytes_are_escaped() {
-        assert_eq!(escaped(b"PUB a 1\r\nx\x01", 99), "PUB a 1\\r\\nx\\x01");
-        assert_eq!(escaped(b"abcdef", 3), "abc…");
-        assert_eq!(escaped("äöü".as_bytes(), 3), "äöü");
-        assert_eq!(escaped("𝄞".repeat(9).as_bytes(), 3), "𝄞𝄞𝄞…");
-        assert_eq!(escaped(format!("a{}", "ä".repeat(99)).as_bytes(), 3), "aää…");
-        assert_eq!(short("abcdef", 4), "abc…");
     }
 }

@@ -4,8 +4,7 @@
 use icondata_core::IconData;
 use icondata_lu as lucide;
 use windtunnel_engine::world::faults::FaultIcon;
-use windtunnel_model::{Icon, Point};
-use windtunnel_query::format::{decimal, px};
+use windtunnel_model::{Icon, Point, decimal, px};
 use xmlparser::{Token, Tokenizer};
 
 use super::shape::Shape;

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use windtunnel_console::capitalized;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
@@ -14,12 +13,12 @@ use windtunnel_engine::world::results::{
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::Entity;
-use windtunnel_query::format::spelled;
 use windtunnel_query::names::stream_name;
+use windtunnel_text::{capitalized, spelled};
 
 use super::nouns::noun;
 use super::removed::foreign_acker;
-use super::topic::Role;
+use super::topic::StoryRole;
 use super::{Story, Topic};
 
 /// The most kinds of harm that are listed after the first.
@@ -55,7 +54,7 @@ impl Story {
             process: None,
             weight: Topic::Harm.row().weight,
             label: label(worst.kind.count).to_owned(),
-            role: Role::Result,
+            role: StoryRole::Result,
         })
     }
 }

@@ -8,8 +8,8 @@ use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::server::{META, Note};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
-use windtunnel_query::bucket::Loss;
-use windtunnel_query::stream_content::{is_tombstone, newest};
+use windtunnel_query::stores::bucket::RefusedUpdate;
+use windtunnel_query::streams::stream_content::{is_tombstone, newest};
 
 use super::call::{AppCall, Prospect, is_routine};
 use super::election::{election_story, stream_of};
@@ -110,7 +110,8 @@ pub(super) fn describe_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
             cx.stream(stream),
             Word::Number(*seq)
         ),
-        Note::Rejected { stream, error } => match Loss::from_event(cx.step.past, cx.event) {
+        Note::Rejected { stream, error } => match RefusedUpdate::from_event(cx.step.past, cx.event)
+        {
             Some(loss) => rejected_update(cx, stream, &loss),
             None => tell!(
                 Topic::Rejected,
@@ -225,7 +226,11 @@ fn writer(cx: &Context<'_>, stream: &str, seq: u64) -> Option<ProcId> {
 }
 
 /// Returns the story of an update that was rejected because another client changed the key first.
-fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Template<'a>> {
+fn rejected_update<'a>(
+    cx: &Context<'a>,
+    stream: &str,
+    loss: &RefusedUpdate,
+) -> Option<Template<'a>> {
     let loser = Word::Who(loss.by);
     // The subject is taken from the trace, not from `loss`, because the word must borrow from the world.
     let key = Word::Name(rejected_subject(cx)?);
@@ -264,9 +269,11 @@ fn rejected_update<'a>(cx: &Context<'a>, stream: &str, loss: &Loss) -> Option<Te
 
 /// Returns the subject of the rejected message.
 fn rejected_subject<'a>(cx: &Context<'a>) -> Option<&'a str> {
-    windtunnel_query::causes::causes(cx.names, cx.event.id).find_map(|cause| match &cause.kind {
-        EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
-        _ => None,
+    windtunnel_query::events::causes::causes(cx.names, cx.event.id).find_map(|cause| {
+        match &cause.kind {
+            EventKind::Sent { frame, .. } => Some(&*frame.message()?.subject),
+            _ => None,
+        }
     })
 }
 

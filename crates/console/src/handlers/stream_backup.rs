@@ -4,15 +4,16 @@ use serde_json::{Map, Value, json};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::jetstream::backup::s2;
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_text::comma;
 
 use super::show::{self, Detail};
 use super::stream::{info, pick};
-use super::{HandlerResult, Invocation, Run};
+use super::{HandlerResult, HandlerRun, Invocation};
 use crate::echo::LineBuilder;
-use crate::format::{comma, ibytes, quoted};
+use crate::format::{ibytes, quoted};
 
 /// `nats stream backup`
-pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn backup(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
     let directory = invocation.word(1);
@@ -52,7 +53,7 @@ pub(crate) fn backup(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResul
 }
 
 /// `nats stream restore`
-pub(crate) fn restore(run: &mut Run<'_>, invocation: &Invocation) -> HandlerResult {
+pub(crate) fn restore(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let directory = invocation.word(0);
     let Some(name) = &invocation.circumstances.stream_in_backup else {
         let stop = run.fail(format!("path '{directory}' does not exist"));

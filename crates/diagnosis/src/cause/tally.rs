@@ -4,13 +4,13 @@
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::MessageStatus;
 use windtunnel_engine::world::results::Acknowledgement;
+use windtunnel_text::{count, grouped};
 
-use crate::explanation::count;
 use crate::stream_ref::StreamRef;
 
 /// The status of a message for one reader, with its description.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Status {
+pub struct ReaderStatus {
     /// The sequence of the message.
     pub seq: u64,
     /// The status.
@@ -39,7 +39,7 @@ pub struct Tally {
     /// The number of messages that the stream has removed lately, and that the reader has missed.
     pub missed_and_gone: u64,
     /// The status that best explains why the reader does not get all messages.
-    pub notable: Option<Status>,
+    pub notable: Option<ReaderStatus>,
     /// True if every message was filtered out or handled normally, so that the counts need no explanation.
     pub is_ordinary: bool,
 }
@@ -63,7 +63,7 @@ pub(crate) const fn label(status: MessageStatus, was_redelivered: bool) -> &'sta
     }
 }
 
-impl Status {
+impl ReaderStatus {
     /// Returns the recorded sentences about why the message was not there for a call that has got nothing.
     /// An ordinary ack needs none.
     pub(super) fn as_reason_for_nothing(&self) -> Option<String> {
@@ -127,18 +127,17 @@ impl Tally {
 
     /// Returns the counts as a sentence or two: "12 messages (7 filtered out, 5 acknowledged)."
     pub fn summary(&self) -> String {
-        let number = |number: u64| windtunnel_console::comma(number.into());
         let older = (self.older > 0).then_some(("too old to check", self.older));
         let counts = older.into_iter().chain(self.counts.iter().copied());
         let counts: Vec<String> =
-            counts.map(|(label, n)| format!("{} {label}", number(n))).collect();
+            counts.map(|(label, n)| format!("{} {label}", grouped(n))).collect();
         let stored = match self.total {
             0 => "0 messages.".to_owned(),
             total => format!("{} ({}).", count(total, "message"), counts.join(", ")),
         };
         match self.missed_and_gone {
             0 => stored,
-            gone => format!("{stored} Missed and no longer stored: {}.", number(gone)),
+            gone => format!("{stored} Missed and no longer stored: {}.", grouped(gone)),
         }
     }
 

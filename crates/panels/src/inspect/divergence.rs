@@ -1,12 +1,12 @@
 //! The messages that a promoted mirror and its former origin have under the same sequence.
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_engine::world::results::Side;
+use windtunnel_engine::world::results::DivergedStream;
 use windtunnel_model::{Row, Section};
 use windtunnel_query::Entity;
-use windtunnel_query::format::escaped;
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::get;
+use windtunnel_query::streams::stream_content::get;
+use windtunnel_text::escaped;
 
 use super::parts::{MAX_DATA_CHARS, row, table};
 
@@ -22,7 +22,7 @@ pub(super) fn sections(
         .iter()
         .find(|divergence| divergence.other(cluster, stream).is_some() && divergence.differs(seq));
     let Some(divergence) = found else { return Vec::new() };
-    let side = |side: &Side<'_>| {
+    let side = |side: &DivergedStream<'_>| {
         let message = get(side.stream, seq)?;
         let cluster = side.cluster;
         let stream = side.name;

@@ -4,14 +4,15 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use windtunnel_engine::jetstream::sourcing::{Kind, Phase};
+use windtunnel_engine::jetstream::sourcing::{Phase, SourcingKind};
 use windtunnel_engine::nats::api::to_json_text;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::flow::Flow;
-use windtunnel_query::format::{age, count, escaped, grouped};
+use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::format::age;
 use windtunnel_query::names::Names;
-use windtunnel_query::stream_content::StoredMessage;
+use windtunnel_query::streams::stream_content::StoredMessage;
+use windtunnel_text::{count, escaped, grouped};
 
 use super::parts::{
     MAX_DATA_CHARS, badge, fact, facts, json, linked_fact, note, one_line, or_dash, process_fact,
@@ -103,8 +104,8 @@ fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
     list.push(fact(
         "sequences",
         match flow.kind {
-            Kind::Mirror => "the same as in the origin",
-            Kind::Source => "new ones; the original is in the Nats-Stream-Source header",
+            SourcingKind::Mirror => "the same as in the origin",
+            SourcingKind::Source => "new ones; the original is in the Nats-Stream-Source header",
         },
     ));
     list

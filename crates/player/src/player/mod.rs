@@ -33,8 +33,8 @@ use windtunnel_lesson::Autoplay;
 use windtunnel_menus::run_until::{Suggestion, suggestions};
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_query::Entity;
-use windtunnel_query::calls::{Calls, calls};
-use windtunnel_query::files::{self, FilePanel};
+use windtunnel_query::apps::calls::{Calls, calls};
+use windtunnel_query::stores::files::{self, FilePanel};
 use windtunnel_what_if::Change;
 
 use command::Direction;
@@ -55,9 +55,9 @@ pub(crate) use programs::describe_library_change;
 pub use runner::Runner;
 pub use saving::opening::Opening;
 pub(crate) use saving::opening::open;
-pub(crate) use saving::replay::Status;
-pub use saving::session::Revision;
-pub use saving::source::{LessonStart, OpenError, Opened, Source};
+pub(crate) use saving::replay::ReplayStatus;
+pub use saving::session::SessionFingerprint;
+pub use saving::source::{LessonStart, OpenError, Opened, SessionSource};
 pub use view_state::ViewState;
 pub use view_state::figure::FIGURE_WIDTHS;
 

@@ -1,6 +1,6 @@
 //! A status table, with its answers and notes.
 
-use windtunnel_query::availability::{Availability, StatusTableView};
+use windtunnel_query::outages::availability::{Availability, StatusTableView};
 
 use super::{element, span};
 use crate::shape::Shape;

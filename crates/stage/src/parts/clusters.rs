@@ -8,13 +8,14 @@ use windtunnel_model::{
     ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::flow::FlowState;
-use windtunnel_query::format::{brief, count, list};
-use windtunnel_query::retry::Retry;
+use windtunnel_query::copies::flow::FlowState;
+use windtunnel_query::format::brief;
+use windtunnel_query::outages::retry::Retry;
+use windtunnel_text::{count, list};
 
 use super::StageContext;
 use crate::layout::labels::{LabelPlacer, centred, fit, plate};
-use crate::layout::{ClusterLayout, Framing, Position};
+use crate::layout::{ClusterLayout, Framing, RegionRole};
 
 /// Draws the panels.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
@@ -77,7 +78,7 @@ pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<Cluste
 /// Returns the last line of a region, which counts the streams that are not shown.
 fn hidden_count(layout: &ClusterLayout, hidden: u64) -> Label {
     let text = match layout.position {
-        Position::SlimSpoke => format!("+{}", count(hidden, "stream")),
+        RegionRole::SlimSpoke => format!("+{}", count(hidden, "stream")),
         _ => count(hidden, "more stream"),
     };
     let at = Point::new(layout.header().x + 16.0, layout.panel.bottom() - 8.0);

@@ -8,8 +8,8 @@ use windtunnel_model::{
     Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::flow::{Flow, FlowState};
-use windtunnel_query::format::grouped;
+use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_text::grouped;
 
 use super::context::StageContext;
 use super::hub_routes::{self, End};

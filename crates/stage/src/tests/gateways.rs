@@ -1,11 +1,11 @@
 //! The gateways of a super-cluster, at several sizes.
 
-use windtunnel_model::{LinkKind, LinkLine, Sign};
+use windtunnel_model::{LinkLine, LinkLineKind, Sign};
 use windtunnel_testing::worlds;
 
 use super::*;
 
-/// The stage of the sandbox, of a lesson, of an embed, and of a phone.
+/// The stage of a playground, of a lesson, of an embed, and of a phone.
 const SIZES: [(f64, f64); 4] = [(1280.0, 480.0), (860.0, 520.0), (700.0, 340.0), (390.0, 480.0)];
 
 /// Returns a super-cluster with one server and a console in each of these clusters.
@@ -14,7 +14,7 @@ fn mesh(clusters: &[&str]) -> Scene {
 }
 
 fn gateways(stage: &Stage) -> Vec<&LinkLine> {
-    stage.links.iter().filter(|link| link.kind == LinkKind::Gateway).collect()
+    stage.links.iter().filter(|link| link.kind == LinkLineKind::Gateway).collect()
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn every_gateway_of_a_mesh_has_a_text_and_crosses_no_panel() {
             scene.resize(width, height);
             let stage = scene.stage();
             assert_eq!(gateways(&stage).len(), count);
-            assert!(stage.links.iter().all(|link| link.kind != LinkKind::Leaf));
+            assert!(stage.links.iter().all(|link| link.kind != LinkLineKind::Leaf));
             assert!(
                 [Sign::Gateway, Sign::MetaLeader]
                     .iter()

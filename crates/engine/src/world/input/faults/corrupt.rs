@@ -12,7 +12,7 @@ use crate::world::input::apply::last_event;
 use crate::world::{InputError, NodeInput, World};
 
 use super::{
-    Example, Fault, FaultIcon, FaultKind, MachineCondition, MenuTarget, Target, ValueKind,
+    Example, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, MachineCondition, ValueKind,
 };
 
 /// A stored message is damaged.
@@ -25,7 +25,7 @@ pub static CORRUPT_MESSAGE: FaultKind = FaultKind {
     icon: FaultIcon::DamagedDisk,
     sentence: "a stored message {of} is damaged on {}",
     badge: "damaged message",
-    menu_entries: &[MenuTarget::Server.entry("Damage a stored message")],
+    menu_entries: &[FaultMenuTarget::Server.entry("Damage a stored message")],
     limit: |world, fault| check_has_record(world, fault, "message", middle_message),
     active: |kind, world| active(kind, world, has_damaged_message),
     examples: &[Example {
@@ -50,7 +50,7 @@ pub static CORRUPT_LOG: FaultKind = FaultKind {
     icon: FaultIcon::DamagedDisk,
     sentence: "the log {of} is damaged on {}",
     badge: "damaged log",
-    menu_entries: &[MenuTarget::Member.entry("Damage its Raft logs")],
+    menu_entries: &[FaultMenuTarget::Member.entry("Damage its Raft logs")],
     limit: |world, fault| check_has_record(world, fault, "Raft log", middle_entry),
     active: |kind, world| active(kind, world, has_damaged_log),
     examples: &[Example {
@@ -81,7 +81,7 @@ const fn corrupt(
             value: |_| None,
             read: |server| i64::from(is_damaged(server)),
         }),
-        ..FaultKind::new(name, tag, Target::SingleServer, help, apply)
+        ..FaultKind::new(name, tag, FaultTarget::SingleServer, help, apply)
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{Example, FaultIcon, FaultKind, MenuTarget, Target, ValueKind, election};
+use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -14,7 +14,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
     ],
     icon: FaultIcon::Arrow,
     sentence: "{} is asked to take over as the leader {of}",
-    menu_entries: &[MenuTarget::MetaFollower.entry("Make it the meta leader")],
+    menu_entries: &[FaultMenuTarget::MetaFollower.entry("Make it the meta leader")],
     limit: election::check_has_voters,
     examples: &[
         Example {
@@ -31,7 +31,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
     ..FaultKind::new(
         "take-over",
         "take_over",
-        Target::SingleServer,
+        FaultTarget::SingleServer,
         "Make a leader step down in favour of a server",
         |world, fault| {
             let to = world.find("server", fault.target_name())?;

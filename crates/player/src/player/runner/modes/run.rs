@@ -7,7 +7,7 @@ use windtunnel_engine::world::World;
 use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::condition::{Condition, Context, Query};
 use windtunnel_model::Busy;
-use windtunnel_query::files;
+use windtunnel_query::stores::files;
 
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Timeline};
@@ -46,7 +46,7 @@ pub(crate) enum Goal {
 
 /// A run under way.
 #[derive(Debug)]
-pub(crate) struct Run {
+pub(crate) struct ActiveRun {
     pub(crate) goal: Goal,
     /// The moment at which it began.
     pub(crate) from: Cursor,
@@ -62,7 +62,7 @@ pub(crate) struct Run {
     checks: u32,
 }
 
-impl Run {
+impl ActiveRun {
     /// Begins a run at the cursor.
     pub(crate) fn new(goal: Goal, timeline: &Timeline) -> Self {
         let from = timeline.cursor();
