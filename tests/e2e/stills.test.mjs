@@ -1,5 +1,5 @@
-// A still has the same controls as the live page that takes its place. Most of their markup is written once, in
-// crates/shapes/src/html. This compares the twins that are left: fields, sliders, and a playground's frame.
+// A still has the same controls as the live page that takes its place. Most of their markup is written once,
+// in crates/shapes/src/html. This compares the twins that are left: fields, sliders and a playground's frame.
 
 import { expect, test } from "./support/fixtures.mjs";
 import { started } from "./support/wait.mjs";
