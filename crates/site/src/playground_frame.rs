@@ -35,12 +35,12 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                         @if let Some(view) = &model.status_table { (drawing(&status_table(view, None))) }
                     }
                     div .playground__foot {}
-                    @if let Some(challenge) = CourseTopic::of(&playground.file)
-                        .and_then(CourseTopic::challenge)
-                    {
+                    @if let Some(topic) = CourseTopic::of(&playground.file) {
                         div .playground__way {
                             button type="button" .playground__try inert { "Things to try" }
-                            a .playground__next href=(page::for_lesson(challenge)) { "Next: Challenge →" }
+                            @if let Some(challenge) = topic.challenge() {
+                                a .playground__next href=(page::for_lesson(challenge)) { "Next: Challenge →" }
+                            }
                         }
                     }
                     button type="button" .btn.playground__more aria-label="More controls" hidden { "More" }

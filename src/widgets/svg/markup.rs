@@ -30,7 +30,9 @@ pub(crate) fn optional_markup(
     let current = Memo::new(move |_| shape());
     let exists = Memo::new(move |_| current.read().is_some());
     let draw = move || {
-        exists.track();
+        if !exists.get() {
+            return None;
+        }
         let first = current.get_untracked()?;
         // The element may be updated once more before it is removed.
         Some(root(Memo::new(move |_| current.get().unwrap_or_else(|| first.clone()))))
