@@ -7,9 +7,11 @@ mod inputs;
 mod last_call;
 mod status_table;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use web_sys::HtmlElement;
 use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
 use windtunnel_model::controls::ControlsView;
 use windtunnel_panels::lesson_panel::TermMarker;
@@ -17,6 +19,7 @@ use windtunnel_player::PlayerCommand;
 use windtunnel_shapes::html;
 
 use crate::actions::names::named_phrase;
+use crate::browser::dom::query;
 use crate::browser::focus::{is_focused, move_to_stage};
 use crate::state::handle::PlayerHandle;
 use crate::widgets::definition;
@@ -36,6 +39,7 @@ struct Block {
     view: Memo<Option<Arc<ControlsView>>>,
     /// The states in `view`. They change far less often, so a frame does not wake every control.
     states: Memo<Vec<ControlState>>,
+    busy: Memo<BTreeSet<usize>>,
     /// The values of the sliders that decide what is shown. The player keeps them, since the stage follows.
     choices: Memo<Values>,
     /// The values of the other fields and sliders that are not bound to a value in the world.
@@ -151,6 +155,7 @@ pub(crate) fn ControlList(
             controls: StoredValue::new(Arc::clone(&controls)),
             view,
             states: part_of(view, |view| view.states.clone()),
+            busy: part_of(view, |view| view.busy.clone()),
             choices: part_of(view, |view| view.choices.clone()),
             values: RwSignal::default(),
             own_error: RwSignal::new(None),
@@ -192,15 +197,21 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
     let state = block.state(index);
     let control = control.clone();
     let class = move || {
-        let class = html::control_class(&control, &state.read(), block.is_figure);
+        let mut class = html::control_class(&control, &state.read(), block.is_figure);
         // In a small window, a control stays in view with its error.
-        if error.read().is_some() { format!("{class} main") } else { class }
+        if error.read().is_some() {
+            class.push_str(" main");
+        }
+        if block.busy.read().contains(&index) {
+            class.push_str(" control--busy");
+        }
+        class
     };
     let is_hidden = move || {
         let is_hidden = state.get() == ControlState::Hidden;
         // A hidden element loses the focus, and the keyboard would begin again at the top of the page.
         if is_hidden && is_focused(&format!("[data-control='{index}'] *")) {
-            request_animation_frame(move_to_stage);
+            request_animation_frame(move || focus_replacement(index));
         }
         is_hidden
     };
@@ -211,6 +222,15 @@ fn control(block: Block, index: usize, control: &Control) -> AnyView {
         })}
     }
     .into_any()
+}
+
+/// Moves the focus from a hidden control to the button that has taken its place, or else to the stage.
+fn focus_replacement(index: usize) {
+    let in_place = format!(".figure__place:has([data-control='{index}']) > :not(.absent) button");
+    match query::<HtmlElement>(&in_place) {
+        Some(button) => _ = button.focus(),
+        None => move_to_stage(),
+    }
 }
 
 /// Draws the name that NATS has for the setting of a control, if it has one.

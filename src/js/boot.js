@@ -315,6 +315,8 @@
         continue;
       }
       element.removeAttribute("aria-busy");
+      // In a figure, a button is busy while an earlier press runs.
+      while (successor(element)?.ariaDisabled === "true") await nextFrame();
       repeatPress(element);
       const pause = Math.min((uses[n + 1]?.at ?? at) - at, MAX_PAUSE);
       await Promise.race([interrupted, new Promise((resolve) => setTimeout(resolve, pause))]);

@@ -115,6 +115,11 @@ const SEARCHES: &[Search] = &[
         program: Program::Tests { target: ALL, filter: "legible_and_true_at_all_widths" },
     },
     Search {
+        name: "presses",
+        about: "after random presses, each figure answers its instruction or offers to start again",
+        program: Program::Tests { target: ALL, filter: "or_offers_to_start_again" },
+    },
+    Search {
         name: "harm",
         about: "the caption names each harm as it grows",
         program: Program::Tests { target: ALL, filter: "in_the_caption_of_every_playground" },

@@ -204,14 +204,6 @@ impl Lesson {
         })
     }
 
-    /// Returns its first block of controls, which in a playground is the only one.
-    pub fn controls(&self) -> Option<&Arc<Controls>> {
-        self.items().find_map(|(_, item)| match &item.part {
-            Part::Controls(controls) => Some(controls),
-            _ => None,
-        })
-    }
-
     /// Returns its chart, if it is a playground that has one.
     pub fn chart(&self) -> Option<&Arc<Chart>> {
         self.items().find_map(|(_, item)| match &item.part {

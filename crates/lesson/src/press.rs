@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use windtunnel_console::Session;
+use windtunnel_console::form::Template;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Growth, Input, World};
 use windtunnel_text::capitalized;
@@ -52,6 +53,8 @@ pub struct Press {
     control: Option<usize>,
     /// The user's change, in a few words; `None` if it has no control.
     change: Option<String>,
+    /// The apps that run its commands.
+    apps: BTreeSet<String>,
     script: Script,
     /// The inputs to apply after the script.
     final_inputs: Vec<Input>,
@@ -77,10 +80,7 @@ impl Controls {
             .get(index)
             .ok_or_else(|| PressError::new(Some(index), "there is no such control"))?;
         let context = Context::now(world);
-        let actions = match &control.kind {
-            ControlKind::Switch(switch) if switch.is_on(world, &context) => &switch.off,
-            _ => &control.actions,
-        };
+        let actions = control.next_actions(world, &context);
         let placeholders =
             Placeholders { controls: self, index, control, values, world, context: &context };
         let mut filled = Vec::new();
@@ -95,8 +95,9 @@ impl Controls {
         }
         let script = Script::new(filled, TIMEOUTS);
         let change = Some(placeholders.describe_change());
+        let apps = apps_of(actions, console).map(str::to_owned).collect();
         let press =
-            Press { control: Some(index), change, script, final_inputs: Vec::new(), context };
+            Press { control: Some(index), change, apps, script, final_inputs: Vec::new(), context };
         // The first command is tried on copies, because the console would keep its error.
         let trial = press.clone().poll(&mut console.clone(), world);
         trial.map_err(|refusal| PressError { is_answer: false, ..refusal })?;
@@ -133,8 +134,12 @@ impl Controls {
                 let placeholders =
                     Placeholders { controls: self, index, control, values, world, context };
                 for action in control.all_actions().flat_map(|it| placeholders.fill(it)).flatten() {
-                    if let ActionKind::Type { line, .. } = action.kind {
-                        lines.insert(line);
+                    match action.kind {
+                        ActionKind::Type { line, .. } => _ = lines.insert(line),
+                        ActionKind::Fill(later) => {
+                            lines.extend(later.filled(world).into_iter().flatten())
+                        }
+                        _ => {}
                     }
                 }
             }
@@ -142,6 +147,14 @@ impl Controls {
         let submissions = lines.iter().flat_map(|line| Session::new("cli").submit(line, world));
         submissions.flat_map(|submission| submission.inputs).collect()
     }
+}
+
+/// Returns the apps that run the commands among these actions.
+fn apps_of<'a>(
+    actions: &'a [ControlAction],
+    console: &'a Session,
+) -> impl Iterator<Item = &'a str> {
+    actions.iter().filter_map(|action| action.template()?.app(console.client()))
 }
 
 /// The context from which the arguments of a press get their values.
@@ -190,6 +203,9 @@ impl Placeholders<'_> {
                 (template, arguments, *is_background)
             }
         };
+        if arguments.iter().any(Argument::awaits_reply) {
+            return Ok(vec![located(ActionKind::Fill(Box::new(self.fill_values(action)?)))]);
+        }
         let texts: Vec<Vec<String>> =
             arguments.iter().map(|argument| self.texts(argument)).collect::<Result<_, _>>()?;
         let command = |values: Vec<String>| {
@@ -200,6 +216,17 @@ impl Placeholders<'_> {
             Ok(located(ActionKind::Type { line, is_background }))
         };
         repetitions(&texts).map(command).collect()
+    }
+
+    /// Returns a command with the values of controls filled in. Its queries are answered when it is due.
+    fn fill_values(&self, action: &ControlAction) -> Result<ControlAction, PressError> {
+        let mut action = action.clone();
+        if let ControlAction::Command { arguments, .. } = &mut action {
+            for argument in arguments.iter_mut().filter(|it| !it.names().is_empty()) {
+                *argument = Argument::Filled(self.texts(argument)?.concat());
+            }
+        }
+        Ok(action)
     }
 
     /// Returns the texts of an argument; at least one.
@@ -265,6 +292,7 @@ impl Press {
         Self {
             control: None,
             change: None,
+            apps: BTreeSet::new(),
             script,
             final_inputs: Vec::new(),
             context: Context::now(world),
@@ -297,6 +325,7 @@ impl Press {
         if inputs.iter().any(|it| matches!(it, Input::Grow(Growth::AddRegion { .. }))) {
             self.script.await_ready(world);
         }
+        self.script.check_background_command(console, world)?;
         if !inputs.is_empty() || !self.script.is_over() {
             return Ok(inputs);
         }
@@ -324,6 +353,23 @@ impl Press {
         self.change.as_deref()
     }
 
+    /// Returns whether a use of the control with this index would spoil this press, or be spoilt by it: it is
+    /// the same control, or its commands use the same app. Plain publishes may always overlap.
+    pub fn conflicts_with(
+        &self,
+        controls: &Controls,
+        index: usize,
+        console: &Session,
+        world: &World,
+    ) -> bool {
+        let Some(control) = controls.all.get(index) else { return false };
+        let actions = control.next_actions(world, &self.context);
+        if actions.iter().all(|action| action.template().is_some_and(Template::is_publish)) {
+            return false;
+        }
+        self.control == Some(index) || apps_of(actions, console).any(|app| self.apps.contains(app))
+    }
+
     /// Returns whether all its actions have ended.
     pub fn is_over(&self) -> bool {
         self.script.is_over() && self.final_inputs.is_empty()
@@ -331,7 +377,8 @@ impl Press {
 
     /// Returns the time at which it must be polled even if nothing happens until then.
     pub fn wakes_at(&self) -> Option<Time> {
-        self.script.wakes_at(&self.context)
+        let changes_at = self.script.wakes_at(&self.context);
+        changes_at.into_iter().chain(self.script.fails_at()).min()
     }
 
     /// Returns whether it waits for a condition, which any event may make true.

@@ -10,7 +10,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::kernel::{ProcState, Span, Time};
 use windtunnel_engine::world::{Input, Role, World};
 
-use crate::condition::{Condition, Context};
+use crate::condition::{Condition, Context, Query};
 use crate::controls::ControlAction;
 use crate::model::{ActionKind, LessonAction};
 
@@ -63,13 +63,15 @@ pub(crate) struct Script {
     actions: VecDeque<LessonAction>,
     timeouts: Timeouts,
     wait: Option<Wait>,
+    /// The console's entry of the last command, if that ended with ` &` and only waits have begun since.
+    background: Option<usize>,
     /// The line of the file of the action that began last.
     line: u32,
 }
 
 impl Script {
     pub(crate) fn new(actions: Vec<LessonAction>, timeouts: Timeouts) -> Self {
-        Self { actions: actions.into(), timeouts, wait: None, line: 0 }
+        Self { actions: actions.into(), timeouts, wait: None, background: None, line: 0 }
     }
 
     /// Returns the line of the file of the action that began last.
@@ -132,6 +134,31 @@ impl Script {
         }
     }
 
+    /// Checks that a wait for the effect of a command that ended with ` &` can still be met.
+    ///
+    /// # Errors
+    /// The command just before the wait has failed. A wait for a time does not depend on that command.
+    pub(crate) fn check_background_command(
+        &self,
+        console: &Session,
+        world: &World,
+    ) -> Result<(), ScriptError> {
+        let Some(Wait { awaited: Awaited::Condition(condition), .. }) = &self.wait else {
+            return Ok(());
+        };
+        let Some(entry) = self.background.and_then(|index| console.entries().get(index)) else {
+            return Ok(());
+        };
+        if condition.queries().any(|query| *query == Query::Elapsed) {
+            return Ok(());
+        }
+        let output = console.render(entry, world);
+        if output.state == CommandState::Failed {
+            return Err(ScriptError::CommandFailed(Box::new(output)));
+        }
+        Ok(())
+    }
+
     /// Begins an action. Returns its inputs, or why it is impossible.
     fn begin(
         &mut self,
@@ -139,9 +166,15 @@ impl Script {
         console: &mut Session,
         world: &World,
     ) -> Result<Vec<Input>, String> {
+        if !matches!(action, ActionKind::Await(_)) {
+            self.background = None;
+        }
         let input = match action {
             ActionKind::Type { line, is_background } => {
                 let submission = console.submit(&line, world).map_err(|why| why.to_string())?;
+                if is_background {
+                    self.background = submission.entry;
+                }
                 // A line without inputs has ended already, perhaps with an error.
                 if let Some(entry) = submission.entry
                     && (!is_background || submission.inputs.is_empty())

@@ -1,5 +1,6 @@
 //! Controls and playgrounds as plain data.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_lesson::PressError;
@@ -39,8 +40,12 @@ pub struct ControlsView {
     pub choices: Values,
     /// Why the last use of a control failed or had no effect, unless `last_call` already shows that.
     pub refusal: Option<PressError>,
-    /// True while the commands of a control are running.
+    /// True while the commands of a control are running, or a slider has yet to apply its value.
     pub is_running: bool,
+    /// The indices of the controls of a figure that wait for a press to end.
+    pub busy: BTreeSet<usize>,
+    /// True if the experiment of a figure cannot be repeated, so that *Start again* is its main button.
+    pub is_spent: bool,
     /// The user's last call.
     pub last_call: Option<LastCall>,
 }
@@ -58,8 +63,12 @@ impl ControlsView {
         self.shown().find(|(_, control)| control.line == line).map(|(index, _)| index)
     }
 
-    /// Returns the index of the first button or switch, which is highlighted as the thing to do next.
+    /// Returns the index of the first button or switch, which is highlighted as the thing to do next. There
+    /// is none once the experiment is spent.
     pub fn first_button(&self) -> Option<usize> {
+        if self.is_spent {
+            return None;
+        }
         let is_button =
             |it: &Control| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_));
         self.shown().find(|(_, control)| is_button(control)).map(|(index, _)| index)

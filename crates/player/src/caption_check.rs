@@ -9,7 +9,7 @@ use windtunnel_lesson::controls::{Control, ControlKind, Values};
 use windtunnel_lesson::{Diagnostic, Lesson};
 
 use crate::player::command::PlayerCommand;
-use crate::player::{OpenError, Player};
+use crate::player::{CaptionKind, OpenError, Player};
 
 /// The number of visits, each of which begins with the starting world.
 const VISITS: u64 = 10;
@@ -85,7 +85,7 @@ fn watch(player: &mut Player, rng: &mut Rng, unseen: &mut BTreeSet<u32>) {
     let seconds = pick(rng, &WATCH_SECONDS).copied().unwrap_or(1);
     for _ in 0..seconds * u64::from(TICKS_PER_SECOND) {
         let goes_on = player.tick(1_000.0 / f64::from(TICKS_PER_SECOND));
-        if let Some(line) = player.playback().author_caption_line() {
+        if let CaptionKind::Author { line } = player.caption_kind() {
             unseen.remove(&line);
         }
         if !goes_on {

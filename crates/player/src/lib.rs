@@ -29,6 +29,6 @@ pub use caption_check::unseen_captions;
 pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{
-    FIGURE_WIDTHS, HarmNews, LessonStart, OpenError, Opened, Opening, Playback, Player, Runner,
-    SessionFingerprint, SessionSource, ViewState,
+    CaptionKind, FIGURE_WIDTHS, HarmNews, LessonStart, OpenError, Opened, Opening, Playback,
+    Player, Runner, SessionFingerprint, SessionSource, ViewState,
 };

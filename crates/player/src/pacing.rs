@@ -70,7 +70,7 @@ pub fn pacing(lesson: &Arc<Lesson>) -> Result<Pacing, OpenError> {
         while player.runner().is_showing() {
             player.tick(TICK_MS);
             ms += TICK_MS;
-            let caption = player.playback().story().map(|story| story.caption.text());
+            let caption = player.story().map(|story| story.caption.text());
             told.extend(caption.filter(|caption| told.last() != Some(caption)));
         }
         let Some(play) = player.playback().playthrough() else { break };

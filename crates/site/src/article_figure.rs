@@ -86,7 +86,7 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
 /// Returns the number of uses of the figure's controls after which the reader has followed its instruction.
 /// Fails if the instruction names a control that the figure does not have.
 fn presses(placed: &Placed, figure: &Lesson) -> Result<usize> {
-    let controls = figure.controls().context("the figure has no controls")?;
+    let controls = figure.playground_controls().context("the figure has no controls")?;
     for label in &placed.instruction {
         let is_known = controls.all.iter().any(|control| control.has_label(label));
         ensure!(is_known, "the instruction names {label:?}, but no control has that label");

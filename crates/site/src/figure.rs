@@ -24,7 +24,7 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
                 div .figure__tools {
                     div .figure__skip { (needing_styles(skip_button(false))) }
                     (drawing(&play_button(&model.playback)))
-                    (drawing(&reset_button()))
+                    (drawing(&reset_button(model.controls.as_deref())))
                     (drawing(&open_link(address)))
                 }
             }

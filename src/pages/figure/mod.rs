@@ -13,7 +13,7 @@ use crate::actions::blocked::BlockedDialog;
 use crate::actions::share;
 use crate::browser::focus;
 use crate::browser::url_options::{UrlOptions, base_url, is_framed};
-use crate::controls::{ControlList, LiveChart};
+use crate::controls::{self, ControlList, LiveChart};
 use crate::playback::SkipButton;
 use crate::stage::live_region::LiveRegion;
 use crate::state::handle::PlayerHandle;
@@ -75,6 +75,7 @@ pub(super) fn Figure(
     let notice = Memo::new(move |_| player.model.read().notice.clone());
     let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
     let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
+    let controls = controls::current(player);
     // Encoding a run takes time, so it waits until the link is about to be used.
     let href = RwSignal::new("./".to_owned());
     // The figures of an article have buttons with the same names.
@@ -98,7 +99,7 @@ pub(super) fn Figure(
                         <p role="status">{move || skipped.get().map(phrase)}</p>
                     </div>
                     {play_button(player)}
-                    <Markup shape=html::reset_button on:click=move |_| reset()/>
+                    <Markup shape=move || html::reset_button(controls.read().as_deref()) on:click=move |_| reset()/>
                     <Markup
                         shape=move || html::open_link(&href.read())
                         on:pointerenter=move |_| href.set(address())

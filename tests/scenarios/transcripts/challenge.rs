@@ -11,7 +11,7 @@ use windtunnel_player::{LessonCommand, Player, PlayerCommand};
 use super::writer::Writer;
 
 /// The screen time within which every run is shown, in seconds.
-const MAX_RUN_SECONDS: u32 = 30;
+const MAX_RUN_SECONDS: f64 = 30.0;
 
 /// Returns the transcript of a challenge.
 pub(super) fn transcribe(lesson: Lesson) -> String {

@@ -2,25 +2,30 @@
 //!
 //! `CASE=mirror-` tests only the figures whose names begin like that.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::{env, fs};
 
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::controls::ControlKind;
+use windtunnel_lesson::controls::{Control, ControlKind};
 use windtunnel_lesson::third_party::{Audience, Review};
-use windtunnel_player::{Player, unseen_captions};
-use windtunnel_testing::{in_repository, read_content, sweep_size};
+use windtunnel_model::controls::ControlsView;
+use windtunnel_player::unseen_captions;
+use windtunnel_testing::{in_repository, read_content, seeds, sweep_size};
 
+use super::instruction::{controls_of, follow, undo_settings};
 use super::script::Script;
 use super::{check_playground, names_in};
 
 /// The folder to which the random runs are written, for a person to read.
 const RUNS: &str = "target/figure-runs";
-/// The number of presses in a random run.
-const PRESSES: usize = 8;
+/// The least number of presses in a random run.
+const MIN_PRESSES: usize = 8;
+/// The most presses in a random run, which goes on until each control was used or is out of reach.
+const MAX_PRESSES: usize = 24;
 /// The times for which a reader may watch before the next press, in seconds.
-const WATCH_SECONDS: [u32; 4] = [1, 2, 5, 15];
+const WATCH_SECONDS: [f64; 7] = [0.2, 0.5, 1.0, 2.0, 4.0, 8.0, 20.0];
 
 /// Returns the names of the figures to test.
 fn names() -> Vec<String> {
@@ -37,11 +42,13 @@ fn pick<'a, T>(rng: &mut Rng, items: &'a [T]) -> &'a T {
     &items[rng.below(items.len() as u64) as usize]
 }
 
-/// Returns the action that uses a random one of the controls that are shown.
-fn random_press(player: &mut Player, rng: &mut Rng) -> String {
-    let view = player.view_model().controls.unwrap();
+/// Returns the action that uses a random one of the controls that are shown; none if all are used up.
+fn random_press(view: &ControlsView, rng: &mut Rng) -> Option<String> {
     let shown = view.shown().map(|(_, control)| control);
     let usable: Vec<_> = shown.filter(|it| !matches!(it.kind, ControlKind::Show(_))).collect();
+    if usable.is_empty() {
+        return None;
+    }
     let control = *pick(rng, &usable);
     let mut values = String::new();
     for other in &usable {
@@ -53,36 +60,84 @@ fn random_press(player: &mut Player, rng: &mut Rng) -> String {
             values += &format!(" {}={}", other.name, pick(rng, steps.all()).value);
         }
     }
-    if control.actions.is_empty() {
+    let action = if control.actions.is_empty() {
         format!("choose{values}")
     } else if values.is_empty() {
         format!("use {}", control.label)
     } else {
         format!("use {} with{values}", control.label)
-    }
+    };
+    Some(action)
 }
 
-/// Uses a figure at random, checks that it always has a finished sentence, and returns the transcript.
-fn random_run(name: &str, seed: u64) -> String {
-    let mut rng = Rng::new(seed);
-    let mut script = Script::default();
-    script.add(&format!("# Seed {seed}"));
-    script.add(&format!("> open {} (2 s)", file_of(name)));
-    for _ in 0..PRESSES {
-        let press = random_press(script.player(), &mut rng);
-        script.add(&format!("> {press} ({} s)", pick(&mut rng, &WATCH_SECONDS)));
+/// Uses a figure at random, and checks that it always has a finished sentence.
+fn press_at_random(script: &mut Script, rng: &mut Rng) {
+    for number in 0..MAX_PRESSES {
+        let view = controls_of(script);
+        let is_used = |(_, it): (usize, &Control)| {
+            it.actions.is_empty() || script.used_controls.contains(&it.label)
+        };
+        if number >= MIN_PRESSES && view.shown().all(is_used) {
+            return;
+        }
+        let Some(press) = random_press(&view, rng) else { return script.add("> watch") };
+        script.add(&format!("> {press} ({} s)", pick(rng, &WATCH_SECONDS)));
+        script.add("> controls");
         let caption = script.player().view_model().caption.text();
         assert!(caption.ends_with(['.', '?', '"', '”']), "{caption:?} in:\n{}", script.text);
     }
-    script.text
 }
 
-fn write_random_runs(seeds: u64) {
+/// Uses a figure at random, and then follows its instruction. Returns the transcript of the random presses.
+///
+/// # Errors
+/// The whole transcript, if the figure neither answers nor offers *Start again*.
+fn random_run(name: &str, seed: u64) -> Result<String, String> {
+    let mut rng = Rng::new(seed).fork(name);
+    let mut script = Script::default();
+    script.shows_each_picture = true;
+    script.add(&format!("# Seed {seed}"));
+    script.add(&format!("> open {} (2 s)", file_of(name)));
+    let start = controls_of(&mut script);
+    press_at_random(&mut script, &mut rng);
+    let random_part = script.text.clone();
+    script.shows_each_picture = false;
+    undo_settings(&mut script, name, &start);
+    if !controls_of(&mut script).is_spent
+        && let Some(missing) = follow(&mut script, name)
+        && !controls_of(&mut script).is_spent
+    {
+        return Err(format!("{}# Missing: {missing}\n", script.text));
+    }
+    Ok(random_part)
+}
+
+fn check_random_runs(seeds: Range<u64>) {
     let folder = in_repository(RUNS);
     fs::create_dir_all(&folder).unwrap();
+    let mut failures = Vec::new();
     for name in names() {
-        let runs: Vec<String> = (0..seeds).map(|seed| random_run(&name, seed)).collect();
+        let mut runs = Vec::new();
+        for seed in seeds.clone() {
+            let run = random_run(&name, seed);
+            if run.is_err() {
+                failures.push(format!("{RUNS}/{name}.txt, seed {seed}"));
+            }
+            runs.push(run.unwrap_or_else(|transcript| transcript));
+        }
         fs::write(folder.join(format!("{name}.txt")), runs.join("\n")).unwrap();
+    }
+    assert!(failures.is_empty(), "the instruction no longer works in:\n{}", failures.join("\n"));
+}
+
+#[test]
+fn each_figure_answers_its_instruction() {
+    for name in names() {
+        let mut script = Script::default();
+        script.add(&format!("> open {} (2 s)", file_of(&name)));
+        assert!(!controls_of(&mut script).is_spent, "{name}");
+        let missing = follow(&mut script, &name);
+        assert_eq!(missing, None, "{}", script.text);
     }
 }
 
@@ -107,14 +162,9 @@ fn a_copy_of_each_figure_opens_in_the_editor_without_errors() {
 }
 
 #[test]
-fn each_figure_has_a_caption_after_random_presses() {
-    write_random_runs(1);
-}
-
-#[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn each_figure_has_a_caption_with_more_seeds() {
-    write_random_runs(sweep_size(3));
+fn after_random_presses_each_figure_answers_its_instruction_or_offers_to_start_again() {
+    check_random_runs(seeds::chosen_or(0..sweep_size(8)));
 }
 
 #[test]

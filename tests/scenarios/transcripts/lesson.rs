@@ -11,7 +11,7 @@ use windtunnel_player::{LessonCommand, Player, PlayerCommand};
 use super::writer::Writer;
 
 /// The screen time within which every lesson waits for its reader again, in seconds.
-const MAX_WAIT_SECONDS: u32 = 60;
+const MAX_WAIT_SECONDS: f64 = 60.0;
 
 /// Plays a lesson to its end, and returns its transcript.
 pub(super) fn transcribe(lesson: Lesson) -> String {

@@ -5,6 +5,7 @@
 
 mod challenge;
 mod figures;
+mod instruction;
 mod lesson;
 mod script;
 mod what_if;

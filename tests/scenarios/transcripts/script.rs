@@ -9,17 +9,18 @@ use windtunnel_engine::client::object::Content;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
+use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_model::LayoutHints;
 use windtunnel_player::{Player, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 use windtunnel_testing::{read_content, worlds};
 
+use super::instruction::shown_label;
 use super::writer::Writer;
 
 /// The screen time for which an action is watched, unless it names another, in seconds.
-const DEFAULT_SECONDS: u32 = 30;
+const DEFAULT_SECONDS: f64 = 30.0;
 /// The size of the file that a file picker gets, in bytes.
 const FILE_SIZE: usize = 200_000;
 const NOT_OPEN: &str = "a script begins with: > open NAME";
@@ -31,6 +32,8 @@ pub(super) struct Script {
     pub(super) text: String,
     /// The labels of the controls that were used.
     pub(super) used_controls: BTreeSet<String>,
+    /// True if the stage is also written beside each caption, so that a person can compare the two.
+    pub(super) shows_each_picture: bool,
     writer: Option<Writer>,
 }
 
@@ -59,6 +62,7 @@ impl Script {
             self.writer = Some(Writer::new(open(rest)));
         }
         let writer = self.writer.as_mut().expect(NOT_OPEN);
+        writer.shows_each_picture = self.shows_each_picture;
         match verb {
             "open" => {
                 if rest.starts_with(FIGURE_FOLDER) {
@@ -87,7 +91,7 @@ impl Script {
         }
         let immediate =
             ["look", "figure", "controls", "choose", "results", "select", "inspect", "what"];
-        let model = writer.watch(if immediate.contains(&verb) { 0 } else { seconds });
+        let model = writer.watch(if immediate.contains(&verb) { 0.0 } else { seconds });
         match verb {
             "look" | "watch" | "use" | "choose" => writer.write_stage(&model),
             "type" | "remedy" => write_console_errors(writer),
@@ -101,7 +105,7 @@ impl Script {
 }
 
 /// Splits `press Play (5 s)` into the action and its seconds.
-fn split_seconds(line: &str) -> (&str, u32) {
+fn split_seconds(line: &str) -> (&str, f64) {
     match line.strip_suffix(" s)").and_then(|rest| rest.rsplit_once(" (")) {
         Some((action, seconds)) => (action, seconds.parse().unwrap()),
         None => (line, DEFAULT_SECONDS),
@@ -149,11 +153,11 @@ fn write_controls(writer: &mut Writer) {
     let view = writer.player.view_model().controls.unwrap();
     let mut labels = Vec::new();
     for (index, control) in view.shown().filter(|(_, it)| !it.actions.is_empty()) {
-        let label_when_on = match (&control.kind, &view.states[index]) {
-            (ControlKind::Switch(it), ControlState::Switch(true)) => it.label_when_on.as_deref(),
-            _ => None,
-        };
-        labels.push(label_when_on.unwrap_or(&control.label));
+        let busy = if view.busy.contains(&index) { " (busy)" } else { "" };
+        labels.push(format!("{}{busy}", shown_label(control, &view.states[index])));
+    }
+    if view.is_spent {
+        labels.push("Start again".to_owned());
     }
     writer.write("controls", labels.join(" | "));
 }

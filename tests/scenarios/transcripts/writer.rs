@@ -33,6 +33,8 @@ const HINTS: LayoutHints = LayoutHints {
 pub(super) struct Writer {
     pub(super) player: Player,
     pub(super) text: String,
+    /// True if the stage is written beside each new caption.
+    pub(super) shows_each_picture: bool,
     is_playground: bool,
     /// The caption that was written last.
     caption: String,
@@ -52,6 +54,7 @@ impl Writer {
         Self {
             player,
             text: String::new(),
+            shows_each_picture: false,
             is_playground,
             caption: String::new(),
             outlook: None,
@@ -68,19 +71,19 @@ impl Writer {
 
     /// Watches until playback rests, but for no more than this screen time. Writes each caption, and what
     /// the page says in the end. Returns the last picture.
-    pub(super) fn watch(&mut self, max_seconds: u32) -> ViewModel {
+    pub(super) fn watch(&mut self, max_seconds: f64) -> ViewModel {
         let mut story = None;
-        let mut author_line = None;
-        for tick in 0..max_seconds * TICKS_PER_SECOND {
+        let mut last_kind = None;
+        for tick in 0..(max_seconds * f64::from(TICKS_PER_SECOND)) as u32 {
             self.finish_work();
             if !self.player.runner().is_showing() {
                 break;
             }
-            let current = self.player.playback().story();
-            let own = self.player.playback().author_caption_line();
-            let is_new = current != story || own != author_line;
+            let current = self.player.story();
+            let kind = Some(self.player.caption_kind());
+            let is_new = current != story || kind != last_kind;
             story = current;
-            author_line = own;
+            last_kind = kind;
             // A picture takes long to build. Only a playground has a line below the caption while it plays.
             if let Some(story) = &story
                 && !self.is_playground
@@ -88,7 +91,11 @@ impl Writer {
                 self.write_caption(&story.caption);
             } else if is_new || tick % TICKS_PER_SECOND == 0 {
                 let model = self.player.view_model();
+                let is_other = model.caption.text() != self.caption;
                 self.write_caption(&model.caption);
+                if is_other && self.shows_each_picture {
+                    self.write("beside", stage_lines(&model.stage, &model.motion).join(" // "));
+                }
                 // A line that counts down is written only once.
                 if self.outlook.is_none() {
                     self.write_outlook(&model);

@@ -11,6 +11,7 @@ use windtunnel_samples::shell;
 
 use crate::commands::{ArgumentKind, Command, NATS};
 use crate::echo::LineBuilder;
+use crate::handlers::Verb;
 use crate::parse::{check, parse, split_prompt};
 use crate::usage::UsageError;
 
@@ -23,6 +24,9 @@ pub struct Template {
     /// The app that runs it, if the line names one.
     client: Option<String>,
     words: Vec<Word>,
+    verb: Verb,
+    /// True for a command that the real CLI lacks, such as `fault` or `link`.
+    is_console_only: bool,
     /// The text between the braces of each placeholder, in order.
     placeholders: Vec<String>,
 }
@@ -63,14 +67,30 @@ impl Template {
         let marked = mark_placeholders(line, &mut placeholders)?;
         let words = shell::split(&marked).ok_or_else(|| UsageError::OpenQuote.to_string())?;
         let (client, words) = split_prompt(&words);
-        let words = classify(words);
+        let (words, path) = classify(words);
         let mut fixed = words.iter().filter(|word| word.place == Place::Fixed);
         if fixed.any(|word| word.text.contains(PLACEHOLDER))
             || client.iter().any(|it| it.contains(PLACEHOLDER))
         {
             return Err(misplaced_placeholder(&marked));
         }
-        Ok(Self { client, words, placeholders })
+        let verb = path.last().map_or(Verb::Other, |command| command.verb);
+        let is_console_only = path.iter().any(|command| command.is_console_only);
+        Ok(Self { client, words, verb, is_console_only, placeholders })
+    }
+
+    /// Returns the app that runs the command, which is `default` unless the line names one. Returns `None` for
+    /// a command such as `fault` or `link`, which changes the simulation without a client.
+    pub fn app<'a>(&'a self, default: &'a str) -> Option<&'a str> {
+        if self.is_console_only {
+            return None;
+        }
+        Some(self.client.as_deref().unwrap_or(default))
+    }
+
+    /// Returns whether the command is `nats pub`.
+    pub fn is_publish(&self) -> bool {
+        self.verb == Verb::Publish
     }
 
     /// Returns the text between the braces of each placeholder, in order.
@@ -158,8 +178,9 @@ fn closing_brace(text: &str) -> Option<usize> {
     None
 }
 
-/// Finds the meaning of each word in the table of commands.
-fn classify(words: &[String]) -> Vec<Word> {
+/// Finds the meaning of each word in the table of commands. Also returns the commands that the words name,
+/// from `nats` down.
+fn classify(words: &[String]) -> (Vec<Word>, Vec<&'static Command>) {
     let mut path: Vec<&'static Command> = vec![&NATS];
     let mut arguments = 0;
     let mut classified = Vec::new();
@@ -200,7 +221,7 @@ fn classify(words: &[String]) -> Vec<Word> {
     if can_ask && !classified.iter().any(|word| word.text == "-f" || word.text == "--force") {
         classified.push(Word { text: "--force".to_owned(), place: Place::Fixed });
     }
-    classified
+    (classified, path)
 }
 
 /// Returns a word with values in its placeholders. If the word is JSON, so is the result.

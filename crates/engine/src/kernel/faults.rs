@@ -166,7 +166,7 @@ impl<P: Process> Sim<P> {
     }
 
     /// Returns the one-shot faults that are set.
-    pub(crate) fn one_shots(&self) -> impl Iterator<Item = (ProcId, OneShotFault)> {
+    pub fn one_shots(&self) -> impl Iterator<Item = (ProcId, OneShotFault)> {
         self.core.one_shots.iter().map(|armed| (armed.process, armed.fault))
     }
 

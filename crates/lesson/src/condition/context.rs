@@ -59,7 +59,7 @@ pub enum ViewedItem {
 }
 
 /// The number of events that a query has matched so far.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CountedEvents {
     /// The event's name.
     pub kind: &'static str,

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::client::app_config::Task;
 use windtunnel_engine::client::{self, Answer, CallOutcome};
-use windtunnel_engine::kernel::{EventId, ProcId};
+use windtunnel_engine::kernel::{DropReason, EventId, ProcId};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::server::{self, ConsumerNote, Redelivery, Removal, SourcingNote};
 use windtunnel_engine::world::{Event, EventKind, Note, World};
@@ -60,6 +60,7 @@ pub const EVENTS: &[EventName] = &[
     event("published", "an app got the ack for a message it published"),
     event("answered", "an app got a reply to a request"),
     event("timed-out", "an app got no reply in time"),
+    event("ack-lost", "the fault lose-ack dropped an ack"),
     event("retried", "an app published a message again after a missing ack"),
     event("leads", "an app became the leader by creating a key"),
     event("steps-down", "an app stopped being the leader"),
@@ -165,6 +166,7 @@ fn name(event: &Event) -> Option<&'static str> {
             },
             _ => return None,
         },
+        EventKind::Dropped { reason: DropReason::OneShotFault, .. } => "ack-lost",
         EventKind::Crashed { .. } => "crashed",
         EventKind::Removed => "left",
         EventKind::Started => "started",

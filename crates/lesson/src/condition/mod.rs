@@ -164,6 +164,15 @@ impl Condition {
         })
     }
 
+    /// Returns whether it and another condition can never hold together, as far as their words show: one is
+    /// the negation of the other, or they ask for different values of the same thing.
+    pub(crate) fn contradicts(&self, other: &Self) -> bool {
+        if self.negated || other.negated {
+            return self.negated != other.negated && self.tests == other.tests;
+        }
+        self.tests.iter().any(|own| other.tests.iter().any(|test| own.contradicts(test)))
+    }
+
     /// Returns its query, if it only asks for a value of one thing.
     pub(crate) fn into_query(mut self) -> Option<Query> {
         let test = self.tests.pop()?;
@@ -173,6 +182,23 @@ impl Condition {
 }
 
 impl ConditionTest {
+    fn contradicts(&self, other: &Self) -> bool {
+        use Operator::{AtLeast, AtMost, Equal, Less, More, NotEqual};
+        let (Some((own_operator, own)), Some((operator, term))) = (&self.right, &other.right)
+        else {
+            return false;
+        };
+        if self.negated || other.negated || self.left != other.left || !self.left.is_single() {
+            return false;
+        }
+        match (own_operator, operator) {
+            (Equal, Equal) => matches!((own, term), (Term::Literal(a), Term::Literal(b)) if a != b),
+            (Equal, NotEqual) | (NotEqual, Equal) => own == term,
+            (Less, AtLeast) | (AtLeast, Less) | (More, AtMost) | (AtMost, More) => own == term,
+            _ => false,
+        }
+    }
+
     /// Returns the test with this thing in place of its selector.
     fn for_thing(&self, thing: &Selector) -> Self {
         let Query::Of(_, property) = &self.left else { return self.clone() };

@@ -169,6 +169,11 @@ impl Query {
         }
     }
 
+    /// Returns whether it asks for a part of a reply that an app has got.
+    pub(crate) fn is_reply(&self) -> bool {
+        matches!(self, Self::Of(_, property) if property.attribute.meaning == Some(Meaning::Reply))
+    }
+
     /// Returns whether the query has no wildcard: only then does it have a single answer.
     pub(crate) fn is_single(&self) -> bool {
         !matches!(self, Self::Of(thing, _) if thing.has_wildcard())

@@ -37,6 +37,8 @@ pub enum Argument {
     Which(Condition),
     /// `{each app * state == down}`: the names of all such things. The command runs once for each.
     Each(Condition),
+    /// A text that was filled in at the press, while another argument of the command waits for a reply.
+    Filled(String),
 }
 
 impl ControlAction {
@@ -66,6 +68,14 @@ impl ControlAction {
             return Err(format!("a query on line {line} finds nothing"));
         }
         repetitions(&texts).map(|values| template.fill(&values).map_err(|bad| bad.why)).collect()
+    }
+
+    /// Returns its command; none for a wait.
+    pub(crate) const fn template(&self) -> Option<&Template> {
+        match self {
+            Self::Command { template, .. } => Some(template),
+            Self::Until(_) => None,
+        }
     }
 
     /// Returns whether one of its arguments is looked up in the world.
@@ -98,8 +108,14 @@ impl Argument {
         match self {
             Self::Value(name) => vec![name],
             Self::Query(words) => words.iter().filter_map(|word| name_in(word)).collect(),
-            Self::Which(_) | Self::Each(_) => Vec::new(),
+            Self::Which(_) | Self::Each(_) | Self::Filled(_) => Vec::new(),
         }
+    }
+
+    /// Returns whether it asks for a reply, so that it is filled in only when its command is due.
+    pub(crate) fn awaits_reply(&self) -> bool {
+        let Self::Query(words) = self else { return false };
+        self.names().is_empty() && parse_query(words, str::to_owned).is_ok_and(|it| it.is_reply())
     }
 
     /// Returns its texts in this world, given the value for each name; none if the world has no such thing.
@@ -107,6 +123,7 @@ impl Argument {
         let context = Context::now(world);
         match self {
             Self::Value(name) => vec![value(name)],
+            Self::Filled(text) => vec![text.clone()],
             Self::Query(words) => {
                 match parse_query(words, value).map(|it| it.answer(world, &context)) {
                     Ok(ConditionValue::None) | Err(_) => Vec::new(),

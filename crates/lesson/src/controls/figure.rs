@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::{Argument, Control, ControlAction, ControlKind, Controls, Values};
+use windtunnel_engine::world::World;
+
+use super::{Argument, Control, ControlAction, ControlKind, Controls, Requirement, Values};
+use crate::condition::Context;
 use crate::shown::ShownNames;
 
 impl Controls {
@@ -31,6 +34,12 @@ impl Controls {
             }
         }
         places
+    }
+
+    /// Returns whether the experiment cannot be repeated in this world, so that a figure offers *Start again*.
+    pub fn is_spent(&self, world: &World) -> bool {
+        let context = Context::now(world);
+        self.spent_when.iter().any(|all| all.iter().all(|it| it.holds(world, &context)))
     }
 
     /// Returns what the stage of a figure shows at the start, and after each single choice. `None` stands for
@@ -63,11 +72,20 @@ impl Control {
         arguments.flat_map(Argument::names).chain(choices)
     }
 
-    /// Returns whether it and another control need different steps of the same slider.
+    /// Returns whether it and another control are never shown together.
     fn excludes(&self, other: &Self) -> bool {
-        self.required_choices().any(|own| {
-            let mut of_same_slider = other.required_choices().filter(|it| it.name == own.name);
-            of_same_slider.any(|it| it.values.iter().all(|value| !own.values.contains(value)))
-        })
+        self.shown_when.iter().any(|own| other.shown_when.iter().any(|it| own.contradicts(it)))
+    }
+}
+
+impl Requirement {
+    fn contradicts(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Chosen(own), Self::Chosen(other)) => {
+                own.name == other.name && other.values.iter().all(|it| !own.values.contains(it))
+            }
+            (Self::Holds(own), Self::Holds(other)) => own.contradicts(other),
+            _ => false,
+        }
     }
 }

@@ -28,6 +28,8 @@ pub type Values = BTreeMap<String, String>;
 pub struct Controls {
     /// The controls and their headings.
     pub all: Vec<Control>,
+    /// The conditions of each line `spent:`. The experiment is spent once all conditions of one line hold.
+    pub spent_when: Vec<Vec<Condition>>,
 }
 
 /// A control, or a heading between controls.
@@ -222,6 +224,14 @@ impl Control {
             None => ControlState::Local,
             Some(ConditionValue::None) => ControlState::Value(String::new()),
             Some(value) => ControlState::Value(value.to_string()),
+        }
+    }
+
+    /// Returns the actions that a use runs in this world. Those of a switch depend on its state.
+    pub(crate) fn next_actions(&self, world: &World, context: &Context) -> &[ControlAction] {
+        match &self.kind {
+            ControlKind::Switch(switch) if switch.is_on(world, context) => &switch.off,
+            _ => &self.actions,
         }
     }
 

@@ -25,6 +25,9 @@ const KEYWORDS: [(&str, Keyword); 7] = [
 const DETAILS: [&str; 10] =
     ["do", "value", "on", "off", "else", "main", "wide", "setting", "when", "for"];
 
+/// The word that begins a line about the whole block: the state in which its experiment is spent.
+const SPENT: &str = "spent";
+
 /// The most controls in a block, with the copies that `for:` makes.
 const MAX_CONTROLS: usize = 50;
 
@@ -55,7 +58,7 @@ impl Keyword {
         if DETAILS.contains(&key) {
             bail!(head.line, "{key} belongs below a control, such as button: Publish");
         }
-        let known = KEYWORDS.into_iter().map(|(word, _)| word).chain(DETAILS);
+        let known = KEYWORDS.into_iter().map(|(word, _)| word).chain([SPENT]).chain(DETAILS);
         let found = KEYWORDS.into_iter().find(|(word, _)| *word == key);
         found
             .map(|(_, keyword)| keyword)
@@ -122,8 +125,13 @@ impl<'a> Entry<'a> {
 /// Parses the lines of a block, which has no blank lines or comments any more.
 pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
     let entries: Vec<Entry<'_>> = lines.iter().map(Entry::new).collect();
-    let mut controls = Controls { all: Vec::new() };
+    let mut controls = Controls { all: Vec::new(), spent_when: Vec::new() };
     for group in entries.chunk_by(|_, next| DETAILS.contains(&next.key)) {
+        if group[0].key == SPENT {
+            let conditions = parse_spent(group, &controls)?;
+            controls.spent_when.push(conditions);
+            continue;
+        }
         let copies = parse_copies(group, &controls)?;
         controls.all.extend(copies);
         if let Some(extra) = controls.all.get(MAX_CONTROLS) {
@@ -144,6 +152,30 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
     }
     check_commands(&controls)?;
     Ok(controls)
+}
+
+/// Parses a line `spent:` and the lines `when:` below it.
+fn parse_spent(entries: &[Entry<'_>], above: &Controls) -> ParseResult<Vec<Condition>> {
+    if let Some(wrong) = entries.iter().skip(1).find(|entry| entry.key != "when") {
+        bail!(wrong.line, "spent has no {} line; it has when", wrong.key);
+    }
+    let earlier: usize = above.spent_when.iter().map(Vec::len).sum();
+    if let Some(extra) = entries.get(MAX_CONDITIONS.saturating_sub(earlier)) {
+        bail!(extra.line, "the limit is {MAX_CONDITIONS} conditions for spent");
+    }
+    let mut conditions = Vec::new();
+    for entry in entries {
+        let condition = Condition::parse(entry.text, entry.line).at_line(entry.line)?;
+        if !condition.queries().all(|it| it.is_quick_state() || matches!(it, Query::Result(_))) {
+            bail!(
+                entry.line,
+                "spent asks for the state of a thing, or for results; it cannot use events, or a \
+                 wildcard over all messages, keys or objects"
+            );
+        }
+        conditions.push(condition);
+    }
+    Ok(conditions)
 }
 
 /// Parses a control: once, or for each step of the slider that its line `for:` names among those above it.

@@ -6,10 +6,11 @@
 //!
 //! The player passes commands on, and keeps only the notice itself. All other state belongs to the jobs
 //! below, each of which uses only those before it: `timeline`, `policy`, `lessons`, `narration`,
-//! `playground`, `playback`, `runner`, `console`, `programs`, `presentation` and `view_state`. Above them,
-//! `dispatch` has the order in which a command calls them, and `saving` makes a player of a world, a link,
-//! saved work or a lesson.
+//! `playground`, `playback`, `runner`, `console`, `programs`, `presentation`, `caption` and `view_state`.
+//! Above them, `dispatch` has the order in which a command calls them, and `saving` makes a player of a
+//! world, a link, saved work or a lesson.
 
+mod caption;
 pub(crate) mod command;
 mod console;
 mod dispatch;
@@ -26,6 +27,7 @@ mod saving;
 mod timeline;
 mod view_state;
 
+use windtunnel_captions::Story;
 use windtunnel_console::Terminal;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
@@ -37,6 +39,7 @@ use windtunnel_query::apps::calls::{Calls, calls};
 use windtunnel_query::stores::files::{self, FilePanel};
 use windtunnel_what_if::Change;
 
+use caption::{Candidates, Reading};
 use command::Direction;
 use console::Console;
 use lessons::LessonRunner;
@@ -48,9 +51,9 @@ use programs::Programs;
 use runner::modes::Mode;
 use timeline::Timeline;
 
+pub use caption::{CaptionKind, HarmNews};
 pub use playback::Playback;
 pub(crate) use playback::action_state::ActionState;
-pub use playback::harm::HarmNews;
 pub(crate) use programs::describe_library_change;
 pub use runner::Runner;
 pub use saving::opening::Opening;
@@ -70,6 +73,7 @@ pub struct Player {
     programs: Programs,
     presentation: Presentation,
     fresh_start: FreshStart,
+    reading: Reading,
     view: ViewState,
     notice: Option<Notice>,
 }
@@ -82,6 +86,7 @@ impl Player {
 
     fn with_playback(playback: Playback) -> Self {
         Self {
+            reading: Reading::default(),
             view: ViewState::new(
                 playback.timeline.world().topology(),
                 playback.lesson.playthrough().map(|play| &**play.lesson()),
@@ -156,16 +161,32 @@ impl Player {
 
     /// Returns the picture of the world at the cursor. `is_playing` is true if it moves, or is about to.
     fn picture(&mut self, is_playing: bool) -> ViewModel {
-        self.playback.update_author_caption(self.runner.is_showing());
-        let mut model = self.view.view_model(&mut self.playback, &self.runner, is_playing);
-        if let Some(question) = self.console.question_caption(&self.playback) {
-            model.caption = question;
-        } else if let Some(fresh_start) = self.fresh_start.caption()
-            && self.playback.current_failure().is_none()
-        {
-            model.caption = fresh_start;
-        }
-        model
+        self.reading.update(&self.playback, self.runner.is_showing());
+        let chosen = self.caption_candidates().choose(is_playing);
+        self.view.view_model(&mut self.playback, &self.runner, chosen, is_playing)
+    }
+
+    fn caption_candidates(&self) -> Candidates<'_> {
+        let mut candidates = Candidates::new(&self.playback, &self.reading);
+        candidates.question = self.console.question_caption(&self.playback);
+        candidates.fresh_start = self.fresh_start.caption();
+        candidates.is_figure = self.view.hints.is_figure;
+        candidates
+    }
+
+    /// Returns the kind of the caption. Unlike the view model, this takes little time.
+    pub fn caption_kind(&self) -> CaptionKind {
+        self.caption_candidates().choose(self.runner.is_playing()).kind
+    }
+
+    /// Returns the story that the simulator itself tells of this moment, even if another caption is shown.
+    pub fn story(&self) -> Option<Story> {
+        self.caption_candidates().story()
+    }
+
+    /// Returns the harm that the simulator tells of, if it is still new.
+    pub fn harm_news(&self) -> Option<HarmNews> {
+        self.caption_candidates().harm_news()
     }
 }
 

@@ -37,7 +37,10 @@ pub fn button(view: &ControlsView, index: usize) -> Option<Shape> {
     let control = view.controls.all.get(index)?;
     let is_on = view.states.get(index) == Some(&ControlState::Switch(true));
     let class = classes("btn", &[("pri", view.first_button() == Some(index)), ("on", is_on)]);
-    let button = element("button", class).attr("type", "button");
+    // A button that is `disabled` would lose the focus.
+    let busy = view.busy.contains(&index).then_some("true");
+    let button =
+        element("button", class).attr("type", "button").optional_attr("aria-disabled", busy);
     let ControlKind::Switch(switch) = &control.kind else {
         return Some(labelled(button, &control.label, control));
     };
@@ -45,6 +48,7 @@ pub fn button(view: &ControlsView, index: usize) -> Option<Shape> {
         let checkbox = Shape::new("input")
             .attr("type", "checkbox")
             .attr("role", "switch")
+            .optional_attr("aria-disabled", busy)
             .optional_attr("checked", is_on.then_some(""));
         return Some(labelled(element("label", "check").child(checkbox), &control.label, control));
     };

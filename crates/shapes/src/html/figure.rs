@@ -1,10 +1,13 @@
 //! The caption of a figure, and the tools beside its controls.
 
+use windtunnel_model::controls::ControlsView;
 use windtunnel_model::{Caption, CaptionSpan, Icon, PlaybackView};
 
 use super::{element, span};
 use crate::icons::icon;
 use crate::shape::{Shape, classes};
+
+const START_AGAIN: &str = "Start again";
 
 /// Draws a caption with its names in bold.
 pub fn caption(caption: &Caption) -> Shape {
@@ -42,9 +45,17 @@ pub fn play_button(playback: &PlaybackView) -> Shape {
         .children([icon(sign), span("Play")])
 }
 
-/// Draws *Reset*.
-pub fn reset_button() -> Shape {
-    element("button", "btn ghost").attr("type", "button").attr("id", "figure-reset").text("Reset")
+/// Draws *Reset*, or *Start again* as the main button once the experiment is spent. If it can be spent, the
+/// button always has room for both labels.
+pub fn reset_button(controls: Option<&ControlsView>) -> Shape {
+    let can_be_spent = controls.is_some_and(|it| !it.controls.spent_when.is_empty());
+    let is_spent = controls.is_some_and(|it| it.is_spent);
+    let (class, label) = if is_spent { ("btn pri", START_AGAIN) } else { ("btn ghost", "Reset") };
+    element("button", class)
+        .attr("type", "button")
+        .attr("id", "figure-reset")
+        .optional_attr("data-other-label", can_be_spent.then_some(START_AGAIN))
+        .child(span(label).key(label))
 }
 
 /// Draws the link to the full page at this address.

@@ -39,6 +39,8 @@ pub(crate) enum Meaning {
     Setting,
     /// The error of a failed call.
     Failure,
+    /// A part of a reply, which an earlier command of the same press may have yet to get.
+    Reply,
 }
 
 /// A function that reads a value. It returns `None` if the thing is missing, or has no such value now.

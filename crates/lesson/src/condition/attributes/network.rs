@@ -2,14 +2,14 @@
 
 use windtunnel_console::describe_failed_call;
 use windtunnel_engine::client::app_config::{Activity, Counters};
-use windtunnel_engine::client::{Call, CallOutcome, Client, kv};
-use windtunnel_engine::kernel::{Link, ProcState};
+use windtunnel_engine::client::{Call, CallOutcome, Client, kv, object};
+use windtunnel_engine::kernel::{Link, OneShotFault, ProcState};
 
 use crate::kv_status::describe_kv_status;
 
 use super::super::lookup::Lookup;
 use super::super::selector::Selector;
-use super::attribute::{Attribute, Meaning, count, exists, one_of, span, text};
+use super::attribute::{Attribute, Meaning, count, exists, flag, number, one_of, span, text};
 
 const PROCESS_STATE: Attribute = one_of("state", &["up", "down", "paused"], |it| {
     let word = match it.world.sim().state(it.process()?)? {
@@ -62,6 +62,19 @@ pub(super) const APP: &[Attribute] = &[
         }
         _ => None,
     }),
+    number("got-revision", |it| match last_ended_call(it.client()?, is_get)? {
+        (_, CallOutcome::Kv(Ok(kv::KvResult::Entry(entry)))) => Some(entry.revision),
+        _ => None,
+    })
+    .with_meaning(Meaning::Reply),
+    text("downloaded", |it| match last_ended_call(it.client()?, is_download)? {
+        (Call::Object(op), outcome) if is_success(outcome) => Some(op.name.clone()),
+        _ => None,
+    }),
+    flag("loses-ack", |it| {
+        let app = it.process()?;
+        Some(it.world.sim().one_shots().any(|armed| armed == (app, OneShotFault::Lose)))
+    }),
     text("error", |it| {
         let (call, outcome) = last_ended_call(it.client()?, is_on_bucket_or_store)?;
         if is_success(outcome) { None } else { Some(describe_failed_call(call, outcome)) }
@@ -103,6 +116,10 @@ fn last_ended_call(client: &Client, is_wanted: fn(&Call) -> bool) -> Option<(&Ca
 
 fn is_get(call: &Call) -> bool {
     matches!(call, Call::Kv(op) if op.act == kv::OpKind::Get)
+}
+
+fn is_download(call: &Call) -> bool {
+    matches!(call, Call::Object(op) if op.act == object::OpKind::Get)
 }
 
 fn is_on_bucket_or_store(call: &Call) -> bool {

@@ -67,10 +67,6 @@ impl Player {
         if matches!(self.runner.mode, Mode::Stopped) {
             self.runner.mode = Mode::Paused;
         }
-        // While playback rests, the user has had all the time to read.
-        if !self.runner.is_showing() {
-            self.playback.feedback.dismiss_harm();
-        }
         self.playback.flush_moments();
         self.leave_failed_world();
         let Playback { lesson, timeline, .. } = &self.playback;

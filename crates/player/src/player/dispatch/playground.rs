@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::controls::Values;
+use windtunnel_lesson::controls::{Control, Values};
 use windtunnel_model::Pace;
 
 use super::actions::Action;
 use crate::player::Player;
+use crate::player::playback::Playback;
 use crate::player::playground::fresh_start::Setting;
 use crate::player::runner::modes::Mode;
 
@@ -47,23 +48,50 @@ impl Player {
     }
 
     /// Uses the control with this index. If a value is wrong, nothing changes, and the control says why.
+    ///
+    /// In a figure, a busy button does nothing, and a busy slider or field applies its value later.
     pub(super) fn use_control(&mut self, index: usize, values: &Values) {
-        let Some(controls) = self.playback.controls() else { return };
-        match controls.press(index, values, self.playback.timeline.console(), self.world()) {
+        let Some(controls) = self.playback.controls().cloned() else { return };
+        let Playback { presses, timeline, .. } = &mut self.playback;
+        if self.view.hints.is_figure && presses.is_busy(&controls, index, timeline) {
+            if controls.all.get(index).is_some_and(Control::sets_value) {
+                presses.postpone(index, values.clone());
+            }
+            // In a paused figure, the control would stay busy.
+            if !self.runner.is_showing() {
+                self.play();
+            }
+            return;
+        }
+        match controls.press(index, values, timeline.console(), timeline.world()) {
             Err(refusal) => {
+                presses.refuse(refusal, timeline);
                 let world = self.playback.timeline.world();
-                self.playback.presses.refuse(refusal, world);
                 self.playback.recorder.note_refusal(world);
                 if let Mode::Clock(clock) = &mut self.runner.mode {
                     clock.hold_answer();
                 }
             }
             Ok(press) => {
-                self.fresh_start.keep_setting(index, values, controls);
+                presses.end_waits(&controls, index, timeline);
+                self.fresh_start.keep_setting(index, values, &controls);
                 self.playback.preferences.is_by_hop = false;
                 self.notice = None;
                 self.act(Action::Press(press));
             }
+        }
+    }
+
+    /// Applies the values of the sliders and fields that were busy, and no longer are.
+    pub(super) fn use_postponed_controls(&mut self) {
+        while self.playback.presses.has_postponed()
+            && !self.runner.is_working()
+            && self.playback.timeline.at_head()
+            && let Some(controls) = self.playback.controls().cloned()
+            && let Some((index, values)) =
+                self.playback.presses.take_postponed(&controls, &self.playback.timeline)
+        {
+            self.use_control(index, &values);
         }
     }
 

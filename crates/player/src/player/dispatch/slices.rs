@@ -17,9 +17,7 @@ impl Player {
         let ms = if screen_ms.is_finite() { screen_ms.clamp(0.0, MAX_TICK_MS) } else { 0.0 };
         self.playback.begin_slice();
         self.playback.feedback.pass(ms);
-        if self.runner.is_showing() {
-            self.playback.read_harm(ms);
-        }
+        self.reading.pass(ms, &self.playback);
         self.runner.count_wait_time(ms);
         self.programs.count_worker_wait(ms, &self.playback);
         if !self.runner.is_working() {
@@ -29,12 +27,13 @@ impl Player {
             self.runner.then("start due work", Self::start_due_work);
         }
         self.run_slice();
+        self.use_postponed_controls();
         self.start_afresh_if_due(ms);
         if self.playback.is_forecasting() {
             _ = self.playback.pending();
         }
         self.playback.feedback.fade();
-        self.playback.update_author_caption(self.runner.is_showing());
+        self.reading.update(&self.playback, self.runner.is_showing());
         self.is_active()
     }
 
@@ -78,7 +77,7 @@ impl Player {
         }
         self.view.select_successor(self.playback.world());
         self.playback.note_caption();
-        self.playback.note_harm();
+        self.reading.update(&self.playback, self.runner.is_showing());
     }
 
     /// Starts the next command of a pasted block, or else uses the idle time to play the lesson ahead.
@@ -142,7 +141,8 @@ impl Player {
             Mode::Run(run) => self.end_run(*run),
             Mode::Lookahead(lookahead) => self.end_lookahead(*lookahead),
             Mode::Seek(_) => {
-                self.playback.feedback.forget_harm(self.playback.timeline.world());
+                // What has happened on the way was not shown, so there is nothing to read.
+                self.reading.update(&self.playback, false);
                 self.playback.show_arrival();
             }
             // The clock ends only at rest, where there is nothing to play on to.

@@ -1,10 +1,7 @@
 //! Feedback on what has just happened: pulses, and the age of the caption.
 
-use std::collections::BTreeMap;
-
 use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::HarmKind;
 use windtunnel_events::step_index::Hop;
 use windtunnel_model::{Pulse, Stage};
 use windtunnel_stage::parts::motion;
@@ -15,15 +12,6 @@ use crate::player::timeline::Timeline;
 const PULSE_MS: f64 = 650.0;
 /// The age at which a pulse is drawn with reduced motion, as a fraction of its duration.
 const REDUCED_MOTION_AGE: f64 = 0.35;
-
-/// The screen time of a kind of harm in the caption, in milliseconds.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct HarmReading {
-    /// The reading time that the harm still needs. It starts again whenever the harm grows.
-    pub(crate) due_ms: f64,
-    /// The time for which it has been shown.
-    pub(crate) shown_ms: f64,
-}
 
 /// Feedback that ends by itself as screen time passes.
 #[derive(Debug, Default)]
@@ -36,13 +24,6 @@ pub(crate) struct Feedback {
     caption_position: Option<u64>,
     /// The screen time since the latest caption appeared, in milliseconds.
     caption_ms: f64,
-    /// The first event after the latest failed press, and the screen time at which it failed.
-    failure: Option<(EventId, f64)>,
-    /// The harm that has not been read yet, or that goes on.
-    pub(crate) harms: BTreeMap<HarmKind, HarmReading>,
-    /// The first event that `Playback::note_harm` has not seen yet. Harm that grows from this event on is
-    /// unread.
-    pub(crate) seen_until: Option<EventId>,
 }
 
 impl Feedback {
@@ -95,11 +76,6 @@ impl Feedback {
         self.caption_ms += ms;
     }
 
-    /// Returns the screen time so far, in milliseconds.
-    pub(crate) const fn screen_ms(&self) -> f64 {
-        self.screen_ms
-    }
-
     /// Returns the screen time since the caption appeared, in milliseconds.
     pub(crate) const fn caption_ms(&self) -> f64 {
         self.caption_ms
@@ -110,32 +86,6 @@ impl Feedback {
         if position != self.caption_position {
             (self.caption_position, self.caption_ms) = (position, 0.0);
         }
-    }
-
-    /// Notes the latest failed press, and restarts `failure_ms` if that press is a new one. `end` is the
-    /// first event after the failure, or `None` if the latest press has not failed.
-    pub(crate) fn note_failure(&mut self, end: Option<EventId>) {
-        if end != self.failure.map(|(known, _)| known) {
-            self.failure = end.map(|end| (end, self.screen_ms));
-        }
-    }
-
-    /// Returns the screen time since the latest press has failed, in milliseconds.
-    pub(crate) fn failure_ms(&self) -> f64 {
-        self.failure.map_or(0.0, |(_, since_ms)| self.screen_ms - since_ms)
-    }
-
-    /// Counts all harm so far as read, because the user has moved on.
-    pub(crate) fn dismiss_harm(&mut self) {
-        for reading in self.harms.values_mut() {
-            reading.due_ms = 0.0;
-        }
-    }
-
-    /// Forgets the harm on the screen, after a jump to another moment.
-    pub(crate) fn forget_harm(&mut self, world: &World) {
-        self.harms.clear();
-        self.seen_until = Some(EventId(world.sim().trace().len()));
     }
 
     /// Ends the pulses whose time is over.

@@ -336,7 +336,7 @@ impl Recorder {
         if sums_up {
             new.origin = if input.is_some() { Some(step.first) } else { origin(world, event) };
             let is_filtered = matches!(self.purpose, Purpose::Watching | Purpose::Run);
-            if is_filtered && !self.attention.admits(world, &new) {
+            if is_filtered && !self.attention.admits(world, &new, policy) {
                 // It still counts towards the limit of routine moments.
                 new = Moment::without_story(new.cursor, new.leaves);
             }

@@ -10,8 +10,10 @@ use windtunnel_engine::client;
 use windtunnel_engine::kernel::{EventId, EventKind, Time};
 use windtunnel_engine::world::{Event, Note, World};
 use windtunnel_model::CaptionSpan;
+use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::events::causes::causes;
 
+use crate::player::policy::Policy;
 use crate::player::timeline::moments::{Moment, MomentReason};
 
 /// The maximum number of characters in two captions that become one: they fill two lines.
@@ -134,7 +136,11 @@ impl Attention {
 
     /// Returns whether `moment`, from the world's latest step, may have a caption: it follows from the
     /// action, or is news. If not, the recorder drops the moment's story.
-    pub(super) fn admits(&mut self, world: &World, moment: &Moment) -> bool {
+    pub(super) fn admits(&mut self, world: &World, moment: &Moment, policy: Policy) -> bool {
+        let is_asked_for = self.action.is_some_and(|action| action.causes(moment));
+        if !policy.tells_routine && !is_asked_for && is_routine(world, moment) {
+            return false;
+        }
         let (Some(action), Some(story)) = (self.action, &moment.story) else { return true };
         let is_important = story.caption.fault || story.weight >= MIN_NEWS_WEIGHT;
         if action.causes(moment) {
@@ -157,6 +163,17 @@ impl Attention {
         let recurs =
             action.has_traffic && (story.caption.fault || world.client(event.place).is_some());
         !recurs || self.known.insert(story.topic)
+    }
+}
+
+/// Returns whether a moment belongs to the usual course of things: the traffic of apps, the expiries that it
+/// brings, or the cleanup of a consumer that its reader has left behind.
+fn is_routine(world: &World, moment: &Moment) -> bool {
+    match moment.reason {
+        MomentReason::Routine | MomentReason::Expiry => is_busy(world) && !moment.is_harm(),
+        MomentReason::Action | MomentReason::News => {
+            moment.topic() == Some(Topic::ConsumerInactive)
+        }
     }
 }
 

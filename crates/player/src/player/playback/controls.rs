@@ -1,15 +1,16 @@
-//! The controls that are in view, the user's choices among them, and the author's captions. A playground is
+//! The controls that are in view, and the user's choices among them. A playground is
 //! a world with a block of controls; a step of a lesson can have controls too.
 
 use std::sync::Arc;
 
+use windtunnel_engine::kernel::EventId;
+use windtunnel_lesson::captions::Captions;
 use windtunnel_lesson::controls::{ControlState, Controls, Values};
 use windtunnel_lesson::{Lesson, Playthrough, ShownNames};
 use windtunnel_query::pending::Pending;
 
 use super::Playback;
 use crate::player::narration::shown;
-use crate::player::playground::author_captions::ShownCaption;
 
 impl Playback {
     /// Returns the playground that is being played, if any.
@@ -53,7 +54,7 @@ impl Playback {
         let shown_before = self.shown_names().cloned();
         self.set_choices(&chosen);
         // The caption of the last press would be about a flow that is no longer in the picture.
-        if self.shown_names() != shown_before.as_ref() {
+        if self.shown_names() != shown_before.as_ref() && self.timeline.at_head() {
             self.note_press();
         }
     }
@@ -72,52 +73,21 @@ impl Playback {
             _ => Values::new(),
         };
     }
-}
 
-/// The author's captions.
-impl Playback {
-    /// Notes that the user acts now, so that the conditions of the author's captions count from this moment.
+    /// Returns the author's captions, if a playground with some is played.
+    pub(crate) fn captions(&self) -> Option<&Captions> {
+        self.playground()?.captions()
+    }
+
+    /// Records that the user acts now, so that the caption answers this action.
     pub(crate) fn note_press(&mut self) {
-        if self.playground().is_some_and(|it| it.captions().is_some()) {
-            self.author_captions.count_from_now(&self.timeline);
-        }
+        self.timeline.add_press(self.playground.as_ref().and_then(|it| it.captions()));
     }
 
-    /// Checks the conditions of the author's captions, if that is due. `is_moving` is true if time passes.
-    pub(crate) fn update_author_caption(&mut self, is_moving: bool) {
+    /// Records what the new events from `first` on mean for the author's captions.
+    pub(super) fn look_at_captions(&mut self, first: EventId) {
         if let Some(captions) = self.playground.as_ref().and_then(|it| it.captions()) {
-            let screen_ms = self.feedback.screen_ms();
-            self.author_captions.update(captions, &self.timeline, screen_ms, is_moving);
+            self.timeline.look_at_captions(captions, first);
         }
-    }
-
-    /// Returns the author's caption, or `None` if the automatic caption should be shown.
-    ///
-    /// A failed press or new harm takes precedence, unless the conditions of the author's caption mention it.
-    /// For example, a caption that does not ask for the count of lost messages cannot hide a new loss.
-    pub(crate) fn author_caption(&self) -> Option<&ShownCaption> {
-        let shown = self.author_captions.shown.as_ref()?;
-        if self.policy().tells_hops() || self.timeline.is_following() {
-            return None;
-        }
-        if let Some(failure) = self.failed_press()
-            && (failure.error.is_none() || !shown.explains_failure)
-        {
-            return None;
-        }
-        let written = self.playground()?.captions()?.all.get(shown.index)?;
-        if !self.author_captions.is_past_all_harm(self.world())
-            && let Some(harm) = self.harm_news()
-            && !harm.counts.iter().all(|count| written.mentions(*count))
-        {
-            return None;
-        }
-        Some(shown)
-    }
-
-    /// Returns the line of the author's caption that is shown; none if the caption is an automatic one.
-    pub fn author_caption_line(&self) -> Option<u32> {
-        let captions = self.playground()?.captions()?;
-        Some(captions.all.get(self.author_caption()?.index)?.line)
     }
 }

@@ -6,7 +6,6 @@
 
 pub(super) mod action_state;
 mod controls;
-pub(super) mod harm;
 mod programs;
 mod queries;
 pub(super) mod undo;
@@ -26,10 +25,10 @@ use windtunnel_query::apps::busy::is_busy;
 use crate::player::lessons::LessonRunner;
 use crate::player::narration::feedback::Feedback;
 use crate::player::narration::recorder::{Purpose, Recorder};
-use crate::player::playground::author_captions::AuthorCaptions;
-use crate::player::playground::presses::{Failure, Presses};
+use crate::player::playground::presses::Presses;
 use crate::player::policy::{BranchContent, Policy, Preferences, Situation};
 use crate::player::timeline::moments::Moment;
+use crate::player::timeline::presses::Failure;
 use crate::player::timeline::{Cursor, Destination, Timeline};
 use action_state::{ActionState, ForecastCache};
 use undo::{UndoEntry, UndoStack};
@@ -46,7 +45,6 @@ pub struct Playback {
     pub(super) feedback: Feedback,
     pub(super) undo: UndoStack,
     pub(super) presses: Presses,
-    pub(super) author_captions: AuthorCaptions,
     pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
@@ -68,7 +66,6 @@ impl Playback {
             feedback: Feedback::default(),
             undo: UndoStack::default(),
             presses: Presses::default(),
-            author_captions: AuthorCaptions::default(),
             preferences: Preferences::default(),
             playground: None,
             choices: Values::new(),
@@ -99,6 +96,7 @@ impl Playback {
         Policy::new(Situation {
             content,
             is_playground: self.playground.is_some(),
+            is_directed: self.captions().is_some(),
             is_following: self.timeline.is_following(),
             preferences: self.preferences,
         })
@@ -131,10 +129,10 @@ impl Playback {
 
     /// Returns the failure of the latest press, unless a later moment has been told.
     pub(super) fn current_failure(&self) -> Option<&Failure> {
-        let failure = self.presses.failure()?;
+        let failure = self.timeline.last_failure()?;
         let is_current =
             self.current_moment().is_none_or(|it| failure.follows(it) || failure.includes(it));
-        (is_current && self.timeline.at_head()).then_some(failure)
+        is_current.then_some(failure)
     }
 
     /// Returns whether a typed command or the press of a control has yet to end.
@@ -164,6 +162,9 @@ impl Playback {
         let is_new = self.timeline.at_head();
         if !self.timeline.advance() {
             return None;
+        }
+        if is_new {
+            self.look_at_captions(first);
         }
         let hop = self.timeline.exact_hop();
         if is_new || self.recorder.purpose == Purpose::Lookahead {
@@ -212,6 +213,7 @@ impl Playback {
         let first = EventId(self.timeline.world().sim().trace().len());
         self.recorder.had_traffic = is_busy(self.timeline.world());
         let hop = self.timeline.apply_input(input);
+        self.look_at_captions(first);
         let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
         // A part begins after its action.
         self.record(self.timeline.cursor(), step);
@@ -284,12 +286,7 @@ impl Playback {
     /// Applies the inputs of the commands of controls that are due.
     fn poll_presses(&mut self) {
         while self.timeline.at_head() {
-            let had_failed = self.presses.failure().is_some();
             let inputs = self.presses.poll(&mut self.timeline);
-            if !had_failed && self.presses.failure().is_some() {
-                // The chart must not show a value that the world has refused.
-                self.timeline.remove_chart_mark();
-            }
             if inputs.is_empty() {
                 return;
             }
@@ -317,7 +314,6 @@ impl Playback {
         let hop = if self.policy().tells_hops() { self.timeline.hop() } else { None };
         let moment = self.current_moment().map(|moment| moment.cursor.position);
         self.feedback.note_caption(hop.map(|hop| hop.position).or(moment));
-        self.feedback.note_failure(self.presses.failure().map(Failure::end));
     }
 
     /// Shows what has happened at the moment to which the cursor has jumped.
@@ -335,7 +331,6 @@ impl Playback {
     /// never shown, they are discarded. Otherwise they are kept, and the input goes on a new branch.
     pub(super) fn prepare_for_input(&mut self) {
         self.timeline.stop_following();
-        self.feedback.dismiss_harm();
         // The rest of a presentation counts as seen, so that an experiment forks the branch instead of
         // cutting it.
         let is_rest_unseen =

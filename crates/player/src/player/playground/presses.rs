@@ -1,79 +1,15 @@
 //! The presses of controls that are under way. Each runs its own commands in order, concurrently with the
 //! other presses.
 
-use std::ops::Range;
+use std::collections::BTreeMap;
 
-use windtunnel_captions::StoryRole;
-use windtunnel_engine::kernel::{BranchId, EventId, ProcId, Time};
-use windtunnel_engine::world::{Input, World};
+use windtunnel_engine::kernel::{BranchId, Time};
+use windtunnel_engine::world::Input;
+use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_lesson::{Press, PressError};
-use windtunnel_model::Caption;
 
 use crate::player::timeline::Timeline;
-use crate::player::timeline::moments::Moment;
-
-/// The point of a branch at which a control was used.
-#[derive(Debug, Clone, Copy)]
-struct Start {
-    position: u64,
-    event: EventId,
-}
-
-impl Start {
-    fn now(world: &World) -> Self {
-        Self { position: world.position(), event: EventId(world.sim().trace().len()) }
-    }
-}
-
-/// A press that was refused, or whose command has failed.
-#[derive(Debug)]
-pub(crate) struct Failure {
-    /// The position at which the control was used.
-    position: u64,
-    /// The events from then until the failure.
-    events: Range<EventId>,
-    /// The caption, unless one of those events has a story about it.
-    pub(crate) caption: Caption,
-    /// The client's error; none if no command has run.
-    pub(crate) error: Option<String>,
-    /// The app that should have run the command, if it had no server.
-    pub(crate) stranded_app: Option<ProcId>,
-}
-
-impl Failure {
-    fn new(start: Start, refusal: &PressError, world: &World) -> Self {
-        let app = refusal.client.as_deref().and_then(|name| world.process(name));
-        Self {
-            position: start.position,
-            events: start.event..Start::now(world).event,
-            caption: windtunnel_captions::failed_press(world, app, &refusal.why),
-            error: app.map(|_| refusal.why.clone()),
-            stranded_app: app.filter(|app| world.app_outage(*app).is_some()),
-        }
-    }
-
-    /// Returns whether the press came after a moment.
-    pub(crate) const fn follows(&self, moment: &Moment) -> bool {
-        moment.cursor.position <= self.position
-    }
-
-    /// Returns whether a moment results from the press.
-    pub(crate) fn includes(&self, moment: &Moment) -> bool {
-        moment.origin.is_some_and(|origin| self.events.contains(&origin))
-    }
-
-    /// Returns whether a moment's story already says what came of the press.
-    pub(crate) fn is_told_by(&self, moment: &Moment) -> bool {
-        self.includes(moment)
-            && !moment.is_harm()
-            && (moment.is_fault() || moment.role() == StoryRole::Result)
-    }
-
-    /// Returns the first event after the failure.
-    pub(crate) const fn end(&self) -> EventId {
-        self.events.end
-    }
-}
+use crate::player::timeline::presses::PressStart;
 
 /// The presses that have not ended, and the error of the last one.
 #[derive(Debug, Default)]
@@ -86,9 +22,9 @@ pub(crate) struct Presses {
     /// The time of the last press.
     last_at: Option<Time>,
     /// The start of the latest press, while that is running.
-    latest: Option<Start>,
-    /// The failure of the latest press. `refusal` may be that of an earlier one.
-    failure: Option<Failure>,
+    latest: Option<PressStart>,
+    /// The latest values of the sliders and fields that were used while they were busy, by their indices.
+    postponed: BTreeMap<usize, Values>,
 }
 
 impl Presses {
@@ -98,26 +34,58 @@ impl Presses {
         self.branch = Some(timeline.branch());
         self.refusal = None;
         self.last_at = Some(timeline.world().now());
-        self.latest = Some(Start::now(timeline.world()));
-        self.failure = None;
+        self.latest = Some(PressStart::now(timeline.world()));
         self.running.push(press);
     }
 
     /// Notes why a control has done nothing.
-    pub(crate) fn refuse(&mut self, refusal: PressError, world: &World) {
+    pub(crate) fn refuse(&mut self, refusal: PressError, timeline: &mut Timeline) {
         self.latest = None;
-        self.failure = Some(Failure::new(Start::now(world), &refusal, world));
+        if timeline.at_head() {
+            timeline.add_failure(PressStart::now(timeline.world()), &refusal);
+        }
         self.refusal = Some(refusal);
+    }
+
+    /// Returns whether the control with this index conflicts with a press that is running.
+    pub(crate) fn is_busy(&self, controls: &Controls, index: usize, timeline: &Timeline) -> bool {
+        let conflicts =
+            |it: &Press| it.conflicts_with(controls, index, timeline.console(), timeline.world());
+        timeline.at_head() && self.is_running(timeline) && self.running.iter().any(conflicts)
+    }
+
+    /// Ends the presses that wait for a condition which a use of this control could meet in their place.
+    pub(crate) fn end_waits(&mut self, controls: &Controls, index: usize, timeline: &Timeline) {
+        self.running.retain(|it| {
+            !it.awaits_condition()
+                || !it.conflicts_with(controls, index, timeline.console(), timeline.world())
+        });
+    }
+
+    /// Keeps the values of a busy slider or field, in place of any that it had before.
+    pub(crate) fn postpone(&mut self, index: usize, values: Values) {
+        self.postponed.insert(index, values);
+    }
+
+    /// Takes the index and the values of a postponed control that is no longer busy.
+    pub(crate) fn take_postponed(
+        &mut self,
+        controls: &Controls,
+        timeline: &Timeline,
+    ) -> Option<(usize, Values)> {
+        let mut indices = self.postponed.keys().copied();
+        let index = indices.find(|index| !self.is_busy(controls, *index, timeline))?;
+        self.postponed.remove_entry(&index)
+    }
+
+    /// Returns whether a slider or field has yet to apply its value.
+    pub(crate) fn has_postponed(&self) -> bool {
+        !self.postponed.is_empty()
     }
 
     /// Returns the reason why the last press did nothing, or failed.
     pub(crate) const fn refusal(&self) -> Option<&PressError> {
         self.refusal.as_ref()
-    }
-
-    /// Returns the failure of the latest use of a control.
-    pub(crate) const fn failure(&self) -> Option<&Failure> {
-        self.failure.as_ref()
     }
 
     /// Takes the error of the last press if no control shows it, as for an offer.
@@ -155,16 +123,14 @@ impl Presses {
         self.forget_other_branch(timeline);
         let (console, world) = timeline.console_mut();
         let mut inputs = Vec::new();
+        let mut failure = None;
         let count = self.running.len();
         for (index, press) in self.running.iter_mut().enumerate() {
             match press.poll(console, world) {
                 Ok(due) => inputs = due,
                 Err(refusal) => {
-                    if let Some(start) = self.latest
-                        && index + 1 == count
-                        && refusal.control.is_some()
-                    {
-                        self.failure = Some(Failure::new(start, &refusal, world));
+                    if index + 1 == count && refusal.control.is_some() {
+                        failure = self.latest.map(|start| (start, refusal.clone()));
                     }
                     self.refusal = Some(refusal);
                 }
@@ -172,6 +138,11 @@ impl Presses {
             if !inputs.is_empty() {
                 break;
             }
+        }
+        if let Some((start, refusal)) = failure {
+            timeline.add_failure(start, &refusal);
+            // The chart must not show a value that the world has refused.
+            timeline.remove_chart_mark();
         }
         if self.running.last().is_none_or(Press::is_over) {
             self.latest = None;
@@ -183,6 +154,7 @@ impl Presses {
     fn forget_other_branch(&mut self, timeline: &Timeline) {
         if self.branch != Some(timeline.branch()) {
             self.running.clear();
+            self.postponed.clear();
         }
     }
 }

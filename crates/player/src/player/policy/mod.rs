@@ -40,6 +40,8 @@ pub(super) struct Preferences {
 pub(super) struct Situation {
     pub(super) content: BranchContent,
     pub(super) is_playground: bool,
+    /// True if the playground has captions by its author.
+    pub(super) is_directed: bool,
     /// True while the user follows one message.
     pub(super) is_following: bool,
     pub(super) preferences: Preferences,
@@ -100,6 +102,8 @@ pub(super) struct Policy {
     pub(super) telling: Telling,
     /// True if the events that the lesson's step is about are always told.
     pub(super) tells_lesson_topic: bool,
+    /// False if routine events that do not follow from the user's action get no caption.
+    pub(super) tells_routine: bool,
     /// True if an author has chosen the actions, and the times between them.
     pub(super) is_guided: bool,
     /// True if the stage keeps in view what the user's command or program works with.
@@ -125,6 +129,7 @@ impl Policy {
             redraw_interval: Span::millis(100),
             telling: Telling::Highlights,
             tells_lesson_topic: false,
+            tells_routine: !situation.is_directed,
             is_guided: false,
             shows_things_in_use: !situation.is_following,
             shows_leftover_frames: is_by_clock || is_by_hop || situation.is_following,

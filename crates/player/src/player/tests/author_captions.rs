@@ -6,7 +6,8 @@ use windtunnel_lesson::condition::{Condition, Context};
 use windtunnel_lesson::controls::Values;
 
 use super::*;
-use crate::unseen_captions;
+use crate::player::timeline::Destination;
+use crate::{CaptionKind, unseen_captions};
 
 const WORLD: &str = "---
 title: T
@@ -162,7 +163,7 @@ fn new_harm_comes_first_unless_the_conditions_mention_it() {
 }
 
 #[test]
-fn the_past_and_a_link_show_no_caption_that_would_need_a_guess() {
+fn a_link_shows_no_caption_that_would_need_a_guess() {
     let playground = with_captions(
         "caption: One.|when: stream ORDERS messages == 1|\
          caption: New.|when: event stored|caption: Nothing new.",
@@ -177,11 +178,94 @@ fn the_past_and_a_link_show_no_caption_that_would_need_a_guess() {
     assert_eq!(reopened(&player).caption(), "One.");
     assert_eq!(press(&mut player, "Publish"), "New.");
     assert_contains(&reopened(&player).caption(), "gets the ack");
+}
 
-    player.play_out(PlayerCommand::StepBack);
-    assert_eq!(player.playback.author_caption_line(), None);
-    player.play_out(PlayerCommand::Last);
-    assert_eq!(player.caption(), "New.");
+#[test]
+fn a_moment_has_the_same_caption_in_the_past() {
+    let mut player = open(
+        "caption: {event stored} new, of {stream ORDERS last}.|when: event stored|\
+         caption: Waiting.|when: app shop open > 0",
+    );
+    let mut seen = Vec::new();
+    for label in ["Publish", "Miss", "Publish", "Revive", "Publish", "Start"] {
+        start_press(&mut player, label);
+        for _ in 0..12 {
+            player.dispatch(PlayerCommand::Play);
+            player.tick(100.0);
+            player.complete(PlayerCommand::Pause);
+            seen.push((player.playback.timeline.cursor(), player.caption_kind(), player.caption()));
+        }
+        // The next press belongs to this moment, so it must be another one.
+        player.dispatch(PlayerCommand::Play);
+        player.tick(100.0);
+    }
+    let is_authors = |kind: &CaptionKind| matches!(kind, CaptionKind::Author { .. });
+    assert!(seen.iter().any(|(_, kind, _)| is_authors(kind)));
+    assert!(seen.iter().any(|(_, kind, _)| *kind == CaptionKind::FailedPress));
+    player.complete(PlayerCommand::Pause);
+    for (cursor, kind, caption) in seen.into_iter().rev() {
+        let branch = player.playback.timeline.branch();
+        player.playback.timeline.go_to(branch, Destination::Cursor(cursor));
+        assert_eq!((player.caption(), player.caption_kind()), (caption, kind), "{cursor:?}");
+    }
+}
+
+#[test]
+fn a_press_in_the_past_counts_from_there() {
+    let mut player =
+        open("caption: {event stored} new, of {stream ORDERS last}.|when: event stored");
+    press(&mut player, "Publish");
+    let after_first = player.world().position();
+    press(&mut player, "Publish");
+    player.complete(PlayerCommand::SeekPosition(after_first));
+    assert_eq!(player.caption(), "1 new, of 1.");
+    assert_eq!(press(&mut player, "Publish"), "1 new, of 2.");
+}
+
+#[test]
+fn a_report_gives_way_to_a_caption_that_has_become_true_since_and_a_state_does_not() {
+    let later = "caption: Later.|when: elapsed > 5s|caption: Always.";
+    for (first, expected) in [("event stored 1", "Later."), ("stream ORDERS last > 0", "First.")] {
+        let mut player = open(&format!("caption: First.|when: {first}|{later}"));
+        start_press(&mut player, "Start");
+        player.watch_seconds(4);
+        assert_eq!(player.caption(), "First.");
+        player.watch_seconds(3);
+        assert_eq!(player.caption(), expected);
+    }
+}
+
+#[test]
+fn a_report_ends_when_steady_traffic_has_moved_on() {
+    let mut player = open("caption: The first one.|when: event stored 1|caption: Always.");
+    start_press(&mut player, "Start");
+    player.watch_seconds(10);
+    assert_eq!(player.caption(), "The first one.");
+    player.watch_seconds(5);
+    assert_eq!(player.caption(), "Always.");
+}
+
+#[test]
+fn a_count_of_trouble_does_not_answer_the_next_press_and_neither_does_its_opposite() {
+    let mut player =
+        open("caption: Some gone.|when: results removed-unread > 0|caption: None gone.");
+    let captions = ["Publish"; 3].map(|label| press(&mut player, label));
+    assert_eq!(captions, ["None gone.", "None gone.", "Some gone."]);
+    player.run_ok("nats stream edit ORDERS --max-msgs 9 -f");
+    assert_contains(&press(&mut player, "Publish"), "gets the ack");
+}
+
+#[test]
+fn beside_an_authors_captions_routine_events_get_none() {
+    let captions_of = |mut player: Player| {
+        player.run_ok("nats consumer add ORDERS idle --pull --inactive-threshold 20s --defaults");
+        press(&mut player, "Publish");
+        player.dispatch(PlayerCommand::Play);
+        player.watch_seconds(30).into_iter().map(|(text, _)| text).collect::<String>()
+    };
+    assert_contains(&captions_of(open_lesson(&parse_lesson(WORLD))), "has been inactive");
+    let directed = captions_of(open("caption: Never.|when: stream ORDERS last > 99"));
+    assert!(!directed.contains("has been inactive"), "{directed}");
 }
 
 #[test]

@@ -90,7 +90,7 @@ fn marks_name_their_control_and_a_refused_change_has_none() {
     player.wait(3);
     press(&mut player, "Replicas", &[("copies", "3")]);
     player.wait(3);
-    assert!(player.playback.presses.failure().is_some());
+    assert!(player.playback.timeline.last_failure().is_some());
     assert_eq!(marks(&mut player), ["Limit: 10"]);
     assert_eq!(chart(&mut player).value, Some(player.world().results().count(Count::Published)));
 }

@@ -47,8 +47,8 @@ fn check_counts(world: &World) -> Result<[u64; Count::HARM.len()], String> {
 
 /// Checks the caption of harm that is news, and returns its counts.
 fn check_caption(player: &mut Player) -> Result<BTreeSet<Count>, String> {
-    let Some(news) = player.playback.harm_news() else { return Ok(BTreeSet::new()) };
-    let is_authors = player.playback.author_caption_line().is_some();
+    let Some(news) = player.harm_news() else { return Ok(BTreeSet::new()) };
+    let is_authors = matches!(player.caption_kind(), CaptionKind::Author { .. });
     let caption = if is_authors { news.caption.text() } else { player.caption() };
     let world = player.world();
     let worst = Count::HARM.into_iter().find(|it| news.counts.contains(it));
@@ -87,12 +87,12 @@ fn visit(visitor: &mut Visitor) -> Result<BTreeSet<Count>, String> {
             let before = std::mem::replace(&mut counts, check_counts(visitor.player.world())?);
             let now_told = check_caption(&mut visitor.player)?;
             let playback = &visitor.player.playback;
-            let may_wait = playback.failed_press().is_some() || playback.shown_names().is_some();
+            let may_wait = playback.current_failure().is_some() || playback.shown_names().is_some();
             for (n, count) in Count::HARM.into_iter().enumerate() {
                 // Harm that goes on gives way to the answer to an action.
                 let goes_on = told.contains(&count) && is_busy(playback.world());
                 if counts[n] > before[n] && !now_told.contains(&count) && !may_wait && !goes_on {
-                    return Err(format!("{count:?} has risen under {:?}", playback.story()));
+                    return Err(format!("{count:?} has risen under {:?}", visitor.player.story()));
                 }
             }
             told.extend(now_told);
@@ -154,7 +154,7 @@ fn harm_that_goes_on_keeps_the_caption_and_its_number_is_true_of_each_moment() {
             let removed = player.world().results().count(Count::RemovedUnread);
             let caption = player.caption();
             assert_eq!(numbers_in(&caption).first(), Some(&removed), "{caption}");
-            assert!(player.playback.harm_news().is_some());
+            assert!(player.harm_news().is_some());
             seen.push((player.world().position(), caption));
             player.tick(100.0);
         }
@@ -170,13 +170,13 @@ fn harm_that_has_ended_is_news_until_it_has_been_read_at_any_speed() {
     let mut player = overflowing(20.0);
     player.enter("nats stream edit ORDERS --max-msgs 10000 -f");
     player.watch_seconds(4);
-    assert_eq!(player.playback.harm_news(), None);
+    assert_eq!(player.harm_news(), None);
     player.enter("nats stream purge ORDERS -f");
-    while player.playback.harm_news().is_none() {
+    while player.harm_news().is_none() {
         player.tick(10.0);
     }
     let mut shown_ms = 0.0;
-    while player.playback.harm_news().is_some() {
+    while player.harm_news().is_some() {
         player.tick(100.0);
         shown_ms += 100.0;
         assert!(shown_ms <= 2.0 * MAX_READ_MS, "it is still news");

@@ -225,7 +225,7 @@ fn a_burst_that_is_refused_is_not_told() {
     let mut page = Page::with_one_order();
     page.type_text("nats pub orders.new hi --count 50000");
     page.rest();
-    let topic = page.player.playback.story().map(|story| story.topic);
+    let topic = page.player.story().map(|story| story.topic);
     assert!(matches!(topic, None | Some(Topic::CallFails)), "{topic:?}");
 }
 

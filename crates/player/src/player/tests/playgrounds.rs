@@ -57,7 +57,7 @@ fn a_put_is_told_at_once_and_its_steps_can_be_seen_again() {
     let mut player = open_playground("key-value");
     assert_eq!(controls(&mut player).last_call, None, "the setup is not the user's");
     press(&mut player, "Put", &[]);
-    assert!(player.playback.story().is_some());
+    assert!(player.story().is_some());
     assert_eq!(answer(&mut player), CallAnswer::Waiting);
     player.watch_seconds(2);
     assert!(!player.runner.is_showing());

@@ -195,7 +195,7 @@ fn the_start_page_tells_of_the_wait_then_skips_it_and_says_so() {
     let mut player = healed_start_page();
     player.enable_auto_skip();
     tick_seconds(&mut player, 4);
-    assert_eq!(player.playback.story().map(|it| it.topic), Some(Topic::WaitsToRetry));
+    assert_eq!(player.story().map(|it| it.topic), Some(Topic::WaitsToRetry));
     assert_eq!(player.view_model().playback.skipped, None);
     tick_seconds(&mut player, 6);
     assert!(has_contact(&player) && player.view_model().playback.skipped.is_some());

@@ -355,7 +355,7 @@ impl Player {
     pub(crate) fn watch_seconds(&mut self, seconds: u32) -> ShownCaptions {
         let mut captions = ShownCaptions::new();
         for _ in 0..seconds * 1_000 / FRAME_MS {
-            let story = self.playback.story();
+            let story = self.story();
             let text = if self.runner.is_working() {
                 None
             } else {

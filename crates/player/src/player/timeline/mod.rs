@@ -1,4 +1,4 @@
-//! All branches of history, each with its hops, console and moments, and the cursor. The [`Timeline`] owns
+//! All branches of history, each with its hops, console, moments and presses, and the cursor. The [`Timeline`] owns
 //! them.
 //!
 //! It knows nothing of lessons that are being played, of modes or of screen time.
@@ -6,6 +6,7 @@
 mod hops;
 mod journeys;
 pub(super) mod moments;
+pub(super) mod presses;
 mod recompute;
 mod samples;
 pub(super) mod scale;
@@ -28,6 +29,7 @@ use windtunnel_query::focus::in_use::in_use;
 use windtunnel_stage::parts::motion::Flight;
 
 use moments::Moments;
+use presses::PressLog;
 
 pub(super) use moments::Cursor;
 pub(super) use recompute::{Destination, Recompute};
@@ -46,6 +48,7 @@ struct BranchState {
     filtered: Option<u64>,
     console: Session,
     moments: Moments,
+    presses: PressLog,
     samples: samples::Samples,
     /// The memory that it shares with the branch that it has left, in bytes.
     shared_memory: u64,
@@ -60,6 +63,7 @@ impl BranchState {
             filtered: None,
             console,
             moments: Moments::default(),
+            presses: PressLog::default(),
             samples: samples::Samples::default(),
             shared_memory: 0,
         }
@@ -71,6 +75,7 @@ impl BranchState {
         let mut fork = Self { index: self.index.fork(position), ..self.clone() };
         fork.console.forget_after(position);
         fork.moments.truncate(end);
+        fork.presses.truncate(end);
         fork.samples.truncate(end);
         fork
     }

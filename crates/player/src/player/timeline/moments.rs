@@ -14,7 +14,7 @@ const MIN_SLOW_LINK_LATENCY: Span = Span::millis(5);
 const RECENT_CAUSES: usize = 16;
 
 /// A place on a branch: a position, and a time at or after it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Cursor {
     pub(crate) position: u64,
     pub(crate) at: Time,

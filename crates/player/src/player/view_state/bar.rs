@@ -5,7 +5,6 @@ use std::task::Poll;
 
 use windtunnel_captions::describe_input;
 use windtunnel_captions::pending::{Invitation, describe, describe_wait, waits_for_run};
-use windtunnel_diagnosis::{Caller, Ending};
 use windtunnel_engine::kernel::{BranchId, Span};
 use windtunnel_engine::world::forecast::Unfinished;
 use windtunnel_engine::world::{Input, Role};
@@ -13,19 +12,17 @@ use windtunnel_lesson::{ShownNames, WaitReason};
 use windtunnel_model::{BranchInfo, Pace, PlaybackView, TimelineEvent};
 use windtunnel_panels::journey::MessageKey;
 use windtunnel_query::apps::busy::is_busy;
-use windtunnel_query::diagnosis;
 use windtunnel_query::format::{brief, clock};
 use windtunnel_query::outages::retry::long_waits;
 use windtunnel_query::pending::{Due, PendingThing};
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};
+use crate::player::caption::diagnosis_line;
 use crate::player::lessons::LessonVersion;
 use crate::player::playback::Playback;
-use crate::player::playground::presses::Failure;
 use crate::player::runner::Runner;
 use crate::player::runner::modes::Mode;
-use crate::player::timeline::moments::Moment;
 use crate::player::timeline::scale::Scale;
 use crate::player::timeline::{Cursor, Timeline};
 
@@ -216,38 +213,6 @@ fn coming_effects(playback: &Playback) -> Option<String> {
     describe(playback.world(), playback.timeline.facts(), &pending, Invitation::None)
 }
 
-/// Returns the cause and the client's error for a press that has failed.
-fn failure_line(playback: &Playback, failure: &Failure) -> Option<String> {
-    let timeline = &playback.timeline;
-    let error = failure.error.as_ref()?;
-    let why = match (playback.current_moment(), failure.stranded_app) {
-        (Some(moment), _) if failure.is_told_by(moment) => diagnosis_line(timeline, moment),
-        (_, Some(app)) => {
-            let caller = Caller { world: timeline.world(), facts: timeline.facts(), app };
-            caller
-                .diagnose(&[], Ending::Listening)
-                .map(|it| format!("{}: {}", it.label(), it.plain_text()))
-        }
-        _ => None,
-    };
-    Some(match why {
-        Some(why) => format!("{why} Error: {error}"),
-        None => format!("Error: {error}"),
-    })
-}
-
-/// Returns the diagnosis for a moment, or for one just before it that follows from the same call.
-fn diagnosis_line(timeline: &Timeline, current: &Moment) -> Option<String> {
-    let earlier = timeline.moments().until(current.cursor.position).iter().rev();
-    let related = earlier.take_while(|moment| moment.root == current.root);
-    let found = std::iter::once(current).chain(related).find_map(|moment| {
-        let ending = if moment.is_fault() { Ending::Failed } else { Ending::Done };
-        let event = moment.story.as_ref()?.caption.event?;
-        diagnosis::diagnose_event(timeline.world(), timeline.facts(), event, ending)
-    })?;
-    Some(format!("{}: {}", found.label(), found.plain_text()))
-}
-
 /// Returns whether the clock only waits for a message to expire, as some always will under steady traffic.
 fn awaits_routine_expiry(playback: &Playback, runner: &Runner) -> bool {
     let Mode::Clock(clock) = &runner.mode else { return false };
@@ -300,10 +265,7 @@ fn build(
         events,
         branches: branches(timeline),
         at_rest: paused.at_rest,
-        outlook: match playback.failed_press() {
-            Some(failure) => failure_line(playback, failure),
-            None => wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
-        },
+        outlook: wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
         shows_output: is_command_of_presentation(timeline),
     }
 }

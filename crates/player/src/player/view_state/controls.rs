@@ -1,5 +1,6 @@
 //! The parts of the picture that belong to controls and playgrounds.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
@@ -62,6 +63,8 @@ impl ViewState {
                 choices: key.controls.choices(&key.chosen),
                 refusal: None,
                 is_running: false,
+                busy: BTreeSet::new(),
+                is_spent: key.is_figure && key.controls.is_spent(world),
                 last_call: key.since.and_then(|since| last_call(world, since)),
             })
         });
@@ -76,10 +79,14 @@ impl ViewState {
                 && control.is_some_and(|it| it.kind == ControlKind::Button)
         };
         let refusal = presses.refusal().filter(|refusal| !is_in_last_call(refusal)).cloned();
-        Some(Arc::new(ControlsView {
-            refusal,
-            is_running: presses.is_running(timeline),
-            ..(*view).clone()
-        }))
+        let is_running = presses.is_running(timeline) || presses.has_postponed();
+        let mut busy = BTreeSet::new();
+        if self.hints.is_figure && is_running {
+            let shown = view.shown().map(|(index, _)| index);
+            busy.extend(shown.filter(|index| presses.is_busy(controls, *index, timeline)));
+        }
+        // The press that uses the experiment up is still a part of it.
+        let is_spent = view.is_spent && !is_running;
+        Some(Arc::new(ControlsView { refusal, is_running, busy, is_spent, ..(*view).clone() }))
     }
 }

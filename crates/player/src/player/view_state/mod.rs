@@ -24,8 +24,8 @@ use windtunnel_model::controls::{ControlsView, PlaygroundView};
 use windtunnel_model::lesson::LessonView;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{
-    Caption, CaptionSpan, ChartView, Following, LayoutHints, LinkSliders, Motion, PlaybackView,
-    Programs, RunIdentity, Stage, ViewModel,
+    Caption, ChartView, Following, LayoutHints, LinkSliders, Motion, PlaybackView, Programs,
+    RunIdentity, Stage, ViewModel,
 };
 use windtunnel_panels::diagram::lanes::Folds;
 use windtunnel_panels::inspect::DEFAULT_ROWS;
@@ -37,6 +37,7 @@ use windtunnel_query::names::Names;
 use windtunnel_stage::layout::{Layout, Slots, Unfolding};
 use windtunnel_stage::parts::{countdowns, motion};
 
+use crate::player::caption::{CaptionKind, ChosenCaption, LineBelow};
 use crate::player::lessons::LessonVersion;
 use crate::player::playback::Playback;
 use crate::player::policy::{Rest, Telling};
@@ -198,6 +199,7 @@ impl ViewState {
         &mut self,
         playback: &mut Playback,
         runner: &Runner,
+        chosen: ChosenCaption,
         is_playing: bool,
     ) -> ViewModel {
         let policy = playback.policy();
@@ -212,7 +214,21 @@ impl ViewState {
         let is_about_hops = policy.tells_hops() || step.is_some_and(|step| step.show.servers);
         let unfolding = if is_about_hops { Unfolding::Always } else { self.unfolding };
         let shown = self.shown(playback);
-        let (caption, bar) = self.caption_and_bar(playback, runner, &shown, is_playing);
+        let is_automatic = matches!(
+            chosen.kind,
+            CaptionKind::FailedPress | CaptionKind::Harm | CaptionKind::Moment
+        );
+        let is_hidden = is_automatic && self.hides_caption(&chosen.caption, playback, &shown);
+        let caption = if is_hidden { Caption::default() } else { chosen.caption };
+        let mut bar = self.playback_bar(playback, runner, is_playing);
+        if self.hints.is_figure {
+            bar.can_pause = can_pause_figure(&bar, playback, runner, is_playing);
+        }
+        if self.hints.is_figure || is_hidden {
+            bar.outlook = None;
+        } else if let LineBelow::Failure(line) = chosen.line_below {
+            bar.outlook = line;
+        }
         let lesson = self.lesson_panel(playback);
         let subject = StageFocus {
             lit,
@@ -225,7 +241,7 @@ impl ViewState {
                 && !stage::names_console(&caption, playback.world()),
         };
         let stage = self.stage(&playback.timeline, subject);
-        let caption = clear_if_stale(caption, playback, &stage);
+        let caption = clear_if_stale(caption, playback, &stage, is_playing);
         let motion = self.motion(playback, &stage, is_playing);
         let timeline = &playback.timeline;
         let shows_details =
@@ -276,35 +292,6 @@ impl ViewState {
             notice: None,
             stage,
         }
-    }
-
-    /// Returns the caption and the playback bar, whose outlook continues the caption.
-    fn caption_and_bar(
-        &mut self,
-        playback: &Playback,
-        runner: &Runner,
-        shown: &[Entity],
-        is_playing: bool,
-    ) -> (Caption, PlaybackView) {
-        let mut caption = caption(playback, is_playing);
-        let mut bar = self.playback_bar(playback, runner, is_playing);
-        if self.hints.is_figure {
-            figure::add_reason(&mut caption, playback);
-            let is_held = runner.mode.is_paused()
-                && !is_playing
-                && !bar.at_rest
-                && !playback.is_forecasting();
-            bar.can_pause = is_held || is_busy(playback.world());
-            bar.outlook = None;
-        }
-        if self.hides_caption(&caption, playback, shown) {
-            caption = Caption::default();
-            bar.outlook = None;
-        }
-        if let Some(own) = playback.author_caption() {
-            caption.clone_from(&own.caption);
-        }
-        (caption, bar)
     }
 
     /// Returns the moving parts, if a running overview is still in the slice of its last picture.
@@ -391,9 +378,14 @@ impl ViewState {
 
 /// Returns an empty caption if this one has been read and is about a message that steady traffic
 /// has pushed out of the picture. Only a summary stays for so long; elsewhere the traffic has captions too.
-fn clear_if_stale(caption: Caption, playback: &Playback, stage: &Stage) -> Caption {
+fn clear_if_stale(
+    caption: Caption,
+    playback: &Playback,
+    stage: &Stage,
+    is_playing: bool,
+) -> Caption {
     let names = Names::new(playback.world());
-    let is_read = playback.feedback.caption_ms() >= MIN_SUMMARY_MS;
+    let is_read = !is_playing || playback.feedback.caption_ms() >= MIN_SUMMARY_MS;
     let Some(event) = caption.event else { return caption };
     if playback.policy().telling != Telling::Summary || !is_read || !is_busy(playback.world()) {
         return caption;
@@ -407,26 +399,14 @@ fn clear_if_stale(caption: Caption, playback: &Playback, stage: &Stage) -> Capti
     caption
 }
 
-/// Returns the story of the current moment. Before the first one, a lesson has words of its own.
-fn caption(playback: &Playback, is_playing: bool) -> Caption {
-    let timeline = &playback.timeline;
-    let moment = playback.current_moment();
-    // The caption of the action before would seem to be the result of this one.
-    if let Some(failure) = playback.failed_press()
-        && !moment.is_some_and(|it| failure.is_told_by(it))
-    {
-        return failure.caption.clone();
-    }
-    match playback.story() {
-        Some(story) => story.caption,
-        None if moment.is_some() || playback.lesson.is_active() => Caption::default(),
-        None if let Some(playground) = &playback.playground => Caption {
-            spans: vec![CaptionSpan::Text(playground.summary.clone())],
-            ..Caption::default()
-        },
-        None => {
-            let invites = timeline.presentation().is_none() && !is_playing;
-            windtunnel_captions::beginning(Names::new(timeline.world()), invites)
-        }
-    }
+/// Returns whether a figure offers *Pause* or *Play*: an app runs by itself, or time has stopped too early.
+fn can_pause_figure(
+    bar: &PlaybackView,
+    playback: &Playback,
+    runner: &Runner,
+    is_playing: bool,
+) -> bool {
+    let is_held =
+        runner.mode.is_paused() && !is_playing && !bar.at_rest && !playback.is_forecasting();
+    is_held || is_busy(playback.world())
 }

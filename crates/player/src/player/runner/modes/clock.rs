@@ -117,7 +117,7 @@ impl Clock {
             self.note_wait(&playback.without_hidden(pending.clone()), playback.world());
         }
         let shows_answer =
-            playback.recorder.summary().is_some() || playback.failed_press().is_some();
+            playback.recorder.summary().is_some() || playback.current_failure().is_some();
         let is_being_read = shows_answer && self.answer_ms < MIN_ANSWER_MS;
         match playback.action_state_with(|| pending) {
             // Do not end the part yet: all effects of an action belong to the same part.
