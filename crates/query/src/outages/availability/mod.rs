@@ -101,7 +101,11 @@ fn availability(
         // A replica answers a direct get by itself, whatever the state of its group.
         _ if receiver.serves_direct_get(world, cell) => path,
         // A replaced leader answers until the connection that would tell it so is ready.
-        Some(Outage::NotConnected { a, .. }) if receiver.reaches_old_leader(world, a) => path,
+        Some(Outage::NotConnected { a, .. })
+            if receiver.at_old_leader(world, cell, a).is_some() =>
+        {
+            path
+        }
         Some(outage) if !is_harmless(&outage, &cell.kind) => {
             path.max(during(&outage, world, cell, &receiver))
         }

@@ -114,8 +114,8 @@ impl<'a> Path<'a> {
                 _ => Availability::Fails,
             };
         }
-        if receiver.reaches_old_leader(world, server) {
-            return Availability::Unstable;
+        if let Some(answer) = receiver.at_old_leader(world, cell, server) {
+            return answer;
         }
         let Some(leader) = receiver.leader else { return Availability::Fails };
         if self.is_api_request() {

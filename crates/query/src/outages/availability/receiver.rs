@@ -6,7 +6,7 @@ use windtunnel_engine::server::GroupRaft;
 use windtunnel_engine::world::{Addressee, StreamView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 
-use super::network::{can_talk, interested_servers};
+use super::network::{can_talk, connection, interested_servers};
 use super::table::Availability;
 
 /// The stream or consumer that a request is for.
@@ -106,10 +106,46 @@ impl<'a> Receiver<'a> {
         if answers { Availability::Unstable } else { Availability::Fails }
     }
 
-    /// Returns whether a server reaches a leader that has been replaced, but does not know it yet.
-    pub(super) fn reaches_old_leader(&self, world: &World, from: ProcId) -> bool {
-        let mut others = self.members.iter().filter(|it| Some(it.server) != self.leader);
-        others.any(|it| it.is_leader && can_talk(world, from, it.server))
+    /// Returns the availability of a request at a server, if that depends on a leader that has been replaced
+    /// but does not know it yet.
+    pub(super) fn at_old_leader(
+        &self,
+        world: &World,
+        cell: &StatusCell,
+        from: ProcId,
+    ) -> Option<Availability> {
+        let leader = self.leader?;
+        let mut others = self.members.iter().filter(|it| it.server != leader);
+        let old = others.find(|it| it.is_leader && can_talk(world, from, it.server))?;
+        let answers = self.answers_alone(world, cell, old);
+        if !can_talk(world, old.server, leader) {
+            return if answers { Some(Availability::Unstable) } else { None };
+        }
+        // The partition has healed. The other servers reach its successor, so it matters only to its own.
+        if old.server != from {
+            return None;
+        }
+        let is_connected = connection(world, from, leader) == Availability::Works;
+        match cell.kind {
+            // It is relayed to the successor regardless of interest.
+            RequestKind::Get(_) if is_connected => None,
+            _ if answers => Some(Availability::Works),
+            _ if is_connected => Some(Availability::Election),
+            _ => None,
+        }
+    }
+
+    /// Returns whether a replaced leader answers a request. Acks and deliveries need a quorum.
+    fn answers_alone(&self, world: &World, cell: &StatusCell, old: &Member<'_>) -> bool {
+        match &cell.kind {
+            RequestKind::Publish(_) => false,
+            RequestKind::Get(_) => !old.is_leaderless(world),
+            RequestKind::DirectGet(_) => true,
+            RequestKind::Pull { consumer, .. } => {
+                let info = world.consumer_info(self.stream.cluster, self.stream.name, consumer);
+                info.is_some_and(|it| it.num_pending == 0)
+            }
+        }
     }
 
     /// Returns whether the servers that the leader reaches accept it. One that returns from a partition with

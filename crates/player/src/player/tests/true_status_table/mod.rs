@@ -252,6 +252,22 @@ fn an_isolated_leader_may_answer_after_it_was_replaced() {
 }
 
 #[test]
+fn a_replaced_leader_does_not_disturb_the_majority_after_a_partition_has_healed() {
+    const AP_PUBLISH: usize = 2;
+    for option in ["", "--silent"] {
+        let mut run = Run::new(LESSON);
+        run.enter(&format!("fault partition ap-south/n3 ap-south/n1,ap-south/n2 {option}"));
+        run.pass(Span::millis(6_800));
+        run.enter("fault heal all");
+        let cell = run.table.cells().nth(AP_PUBLISH).unwrap();
+        let replicas = stream_of(&run.world, cell).unwrap().replicas;
+        assert_eq!(replicas.iter().filter(|it| it.is_leader).count(), 2);
+        assert_eq!(run.answers()[AP_PUBLISH], Works);
+        assert!(run.is_true(cell, Works));
+    }
+}
+
+#[test]
 fn the_stream_of_another_region_does_not_count_if_a_link_denies_the_subject() {
     let mut run = Run::new(PLAYGROUND);
     run.call_api("shop-eu", "STREAM.DELETE.ORDERS", String::new());
