@@ -2,10 +2,11 @@
 //! function checks servers and links first, then names, then settings.
 
 use windtunnel_engine::nats::api::StreamSource;
-use windtunnel_engine::world::{ConsumerView, Obstacle, StreamView, World};
+use windtunnel_engine::world::{ClusterId, ConsumerView, Obstacle, StreamView, World};
 
 use crate::cause::Cause;
 use crate::cause::message::Wanted;
+use crate::cause::publish::{Expected, PublishCause};
 use crate::cause::sourcing::SourcingCause;
 use crate::cause::stream::StreamCause;
 use crate::diagnosis::Diagnosis;
@@ -74,6 +75,27 @@ fn find_in_source(
         return found(SourcingCause::NoConsumer { origin, name: consumer.name.clone() });
     }
     found(sourcing::no_copy(world, view, source, &origin)?)
+}
+
+/// Returns the cause of an obstacle that a request from a cluster would meet, such as a missing stream.
+pub fn diagnose_obstacle(
+    world: &World,
+    cluster: ClusterId,
+    obstacle: Obstacle,
+) -> Option<Diagnosis> {
+    Some(Diagnosis::for_present(world, find::obstacle(world, cluster, obstacle)?))
+}
+
+/// Returns why a publish from a cluster gets no ack, given that no stream has its subject.
+pub fn diagnose_subject(world: &World, cluster: ClusterId, subject: &str) -> Diagnosis {
+    let cause = PublishCause::NoTaker {
+        subject: subject.to_owned(),
+        expected: Expected::Ack,
+        subscriber: None,
+        similar: stream::with_similar_subject(world, subject),
+        cluster,
+    };
+    Diagnosis::for_present(world, Found::in_state(Cause::Publish(cause)))
 }
 
 /// Returns why a consumer delivers nothing, or `None` if it has a message ready for the next pull.

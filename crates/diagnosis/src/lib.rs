@@ -26,7 +26,10 @@ mod stream_ref;
 #[cfg(test)]
 mod tests;
 
-pub use assets::{diagnose_consumer, diagnose_message, diagnose_source, diagnose_stream};
+pub use assets::{
+    diagnose_consumer, diagnose_message, diagnose_obstacle, diagnose_source, diagnose_stream,
+    diagnose_subject,
+};
 pub use call::{Caller, Ending};
 pub use cause::Cause;
 pub use diagnosis::{About, Diagnosis};

@@ -9,7 +9,6 @@ use windtunnel_engine::world::results::{Answered, OutcomeReason};
 
 use super::adjusted::adjusted;
 use super::asked::{Asked, Finding};
-use super::publish::similar_stream;
 use crate::cause::Cause;
 use crate::cause::consumer::ConsumerReason;
 use crate::cause::publish::{Expected, PublishCause};
@@ -118,7 +117,7 @@ impl Asked<'_> {
                 stream::missing(world, cluster, elsewhere.name, Vec::new()).map(Cause::Stream),
             );
         }
-        let similar = similar_stream(world, &subject);
+        let similar = stream::with_similar_subject(world, &subject);
         let cause = PublishCause::NoTaker {
             subject,
             expected: Expected::Ack,

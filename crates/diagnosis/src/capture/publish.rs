@@ -1,6 +1,5 @@
 //! Captures what came of a publish or a plain request.
 
-use windtunnel_console::nearest;
 use windtunnel_engine::client::Call;
 use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::jetstream::stream::MSG_ID;
@@ -19,7 +18,7 @@ use crate::cause::Cause;
 use crate::cause::publish::{Expected, PublishCause};
 use crate::cause::surprise::Surprise;
 use crate::explanation::Found;
-use crate::find::subscription;
+use crate::find::{stream, subscription};
 use crate::stream_ref::StreamRef;
 
 impl Asked<'_> {
@@ -136,7 +135,7 @@ impl Asked<'_> {
         let world = self.world();
         let subject = &*self.request.message.subject;
         let expected = self.expected();
-        let similar = similar_stream(world, subject);
+        let similar = stream::with_similar_subject(world, subject);
         let is_for_stream =
             expected == Expected::Ack || (expected == Expected::Either && similar.is_some());
         if !is_for_stream && let Some(near_miss) = subscription::unmatched(world, subject) {
@@ -184,16 +183,6 @@ impl Asked<'_> {
             subject,
         })
     }
-}
-
-/// Returns a stream that does not have a subject but a similar one, with its subjects.
-pub(super) fn similar_stream(world: &World, subject: &str) -> Option<(StreamRef, Vec<String>)> {
-    let first_token = |subject: &str| subject.split('.').next().unwrap_or_default().to_owned();
-    let is_similar = |own: &String| {
-        !matches(own, subject) && nearest(&first_token(subject), [&*first_token(own)]).is_some()
-    };
-    let view = world.streams().into_iter().find(|view| view.subjects().iter().any(is_similar))?;
-    Some((StreamRef::from_view(world, &view), view.subjects().to_vec()))
 }
 
 fn rejection(world: &World, name: &StreamName, refusal: &Refusal) -> Option<PublishCause> {

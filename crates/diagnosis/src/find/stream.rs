@@ -2,9 +2,11 @@
 
 use serde::Serialize;
 use serde_json::Value;
+use windtunnel_console::nearest;
 use windtunnel_engine::jetstream::stream::check_update;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamConfig;
+use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, JetStreamId, StreamView, World};
 
@@ -42,6 +44,19 @@ pub(crate) fn similar_stream(
         .iter()
         .find(|view| view.jetstream == jetstream && is_misspelling(view.name, name))?;
     Some(StreamRef::from_view(world, similar))
+}
+
+/// Returns a stream that does not have a subject but a similar one, with its subjects.
+pub(crate) fn with_similar_subject(
+    world: &World,
+    subject: &str,
+) -> Option<(StreamRef, Vec<String>)> {
+    let first_token = |subject: &str| subject.split('.').next().unwrap_or_default().to_owned();
+    let is_similar = |own: &String| {
+        !matches(own, subject) && nearest(&first_token(subject), [&*first_token(own)]).is_some()
+    };
+    let view = world.streams().into_iter().find(|view| view.subjects().iter().any(is_similar))?;
+    Some((StreamRef::from_view(world, &view), view.subjects().to_vec()))
 }
 
 /// Returns why a cluster has no stream with this name. `subjects` are those that it would need, if known.
