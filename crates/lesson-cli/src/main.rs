@@ -19,7 +19,7 @@ use windtunnel_lesson::{
     Autoplay, Diagnostic, Lesson, Playthrough, advice, check, design_check, prose, what_if_check,
     wrong_answers,
 };
-use windtunnel_player::{MAX_READER_WAIT_MS, pacing, unseen_captions};
+use windtunnel_player::{MAX_READER_WAIT_MS, TrialOutcome, pacing, trial_run, unseen_captions};
 
 /// Works with Windtunnel's lessons without the page.
 #[derive(Parser)]
@@ -109,6 +109,7 @@ fn check_file(file: &str, extras: Extras) -> Result<()> {
     for Diagnostic { line, what } in advice.concat() {
         println!("  {file}:{line}: advice {what}");
     }
+    print_trial_run(file, &lesson)?;
     println!("  {} steps of the engine, digest {:016x}", report.engine_steps, report.digest);
     let is_well_paced = print_waits(&lesson)?;
     if extras.captions {
@@ -117,6 +118,19 @@ fn check_file(file: &str, extras: Extras) -> Result<()> {
     let is_strict = !extras.wrong_answers || print_wrong_answers(file, &played.play);
     let is_true = report.is_ok() && setup_failures.is_empty();
     ensure!(is_true && is_well_paced && is_strict, "{file} does not pass");
+    Ok(())
+}
+
+/// Prints the warnings of a playground's trial run.
+fn print_trial_run(file: &str, lesson: &Lesson) -> Result<()> {
+    match block_on(async |meter| trial_run(lesson, meter).await)? {
+        TrialOutcome::Finished(warnings) => {
+            for Diagnostic { line, what } in warnings {
+                println!("  {file}:{line}: advice {what}");
+            }
+        }
+        TrialOutcome::TooMuchWork => println!("  it is too busy for a trial run of its controls"),
+    }
     Ok(())
 }
 

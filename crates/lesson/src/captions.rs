@@ -5,7 +5,6 @@ use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::Count;
 
 use crate::condition::{Condition, ConditionValue, Context, Meaning, Query, Term};
-use crate::error::Diagnostic;
 use crate::prose::StyledText;
 use crate::sentence;
 use crate::sentence::Phrase;
@@ -48,18 +47,6 @@ impl Captions {
     /// Returns the queries of all conditions and placeholders.
     pub fn queries(&self) -> impl Iterator<Item = &Query> {
         self.all.iter().flat_map(AuthorCaption::queries)
-    }
-
-    /// Returns a warning for each caption that names something which is missing in the starting world.
-    pub(crate) fn missing_in(&self, start: &World) -> Vec<Diagnostic> {
-        let mut warnings = Vec::new();
-        for caption in &self.all {
-            let mut single = caption.queries().filter(|query| query.is_single());
-            if let Some(why) = single.find_map(|query| query.missing_in(start)) {
-                warnings.push(Diagnostic::new(caption.line, format!("at the start, {why}")));
-            }
-        }
-        warnings
     }
 }
 

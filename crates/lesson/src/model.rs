@@ -1,5 +1,6 @@
 //! A lesson as data, parsed and checked.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_console::WorldChange;
@@ -53,6 +54,8 @@ pub struct Lesson {
     pub draw: DrawOptions,
     /// The world it begins in, before `setup`.
     pub topology: Topology,
+    /// The line of each app in the front matter, by its name.
+    pub app_lines: BTreeMap<String, u32>,
     /// Console lines that run before the lesson is shown.
     pub setup: Vec<LessonAction>,
     /// Its steps, in order; at least one.

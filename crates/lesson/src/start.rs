@@ -48,11 +48,25 @@ impl Lesson {
     /// # Errors
     /// Why the topology is invalid.
     pub async fn build_world(&self, meter: &Meter) -> Result<World, TopologyError> {
+        self.build_world_with(meter, |_, _| {}).await
+    }
+
+    /// Does what [`Self::build_world`] does, and shows `observe` the world before the setup, and after each
+    /// of its lines with the number of that line.
+    ///
+    /// # Errors
+    /// Why the topology is invalid.
+    pub async fn build_world_with(
+        &self,
+        meter: &Meter,
+        mut observe: impl FnMut(Option<u32>, &World),
+    ) -> Result<World, TopologyError> {
         let bare = World::build(self.topology.clone(), meter, World::MAX_SETUP).await?;
+        observe(None, &bare);
         if self.setup.is_empty() {
             return Ok(bare);
         }
-        let setup = self.run_setup(bare, &mut Budget::generous()).await;
+        let setup = self.run_setup(bare, &mut Budget::generous(), observe).await;
         World::build(setup.topology, meter, World::MAX_SETUP).await
     }
 
@@ -71,12 +85,17 @@ impl Lesson {
     pub fn setup_failures(&self) -> Result<Vec<Diagnostic>, TopologyError> {
         block_on(async |meter| {
             let bare = World::build(self.topology.clone(), meter, World::MAX_SETUP).await?;
-            Ok(self.run_setup(bare, &mut Budget::generous()).await.failures)
+            Ok(self.run_setup(bare, &mut Budget::generous(), |_, _| {}).await.failures)
         })
     }
 
     /// Types the lines of the setup once, in a temporary world; the calls that they cause are plain data.
-    pub(super) async fn run_setup(&self, mut world: World, budget: &mut Budget) -> SetupRun {
+    pub(super) async fn run_setup(
+        &self,
+        mut world: World,
+        budget: &mut Budget,
+        mut observe: impl FnMut(Option<u32>, &World),
+    ) -> SetupRun {
         let mut run =
             SetupRun { topology: self.topology.clone(), failures: Vec::new(), overrun: None };
         let mut session = Session::new("cli");
@@ -96,6 +115,7 @@ impl Lesson {
                 }
             };
             run.failures.extend(ended.failure.map(|why| Diagnostic::new(action.line, why)));
+            observe(Some(action.line), &world);
             run.topology = Topology { setup: run.topology.setup, ..topology_now(&world) };
             if ended.has_grown {
                 // The lesson's world has the new servers from the start, and none of them restarts.

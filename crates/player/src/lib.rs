@@ -7,7 +7,7 @@
 //! all of it is tested natively.
 //!
 //! The modules, lowest first; each uses only those before it: `player`, `pacing`, `caption_check`,
-//! `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
+//! `trial`, `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
 
 mod caption_check;
 pub mod drawer;
@@ -21,14 +21,16 @@ mod player;
 mod sample_lesson;
 pub mod saved;
 pub mod start_page;
+mod trial;
 #[cfg(test)]
 mod view_tests;
 pub mod what_if;
 
-pub use caption_check::unseen_captions;
+pub use caption_check::{search_captions, unseen_captions};
 pub use pacing::{MAX_READER_WAIT_MS, Pacing, Wait, pacing};
 pub use player::command::{Direction, LessonCommand, PlayerCommand, ProgramCommand};
 pub use player::{
     FIGURE_WIDTHS, HarmNews, LessonStart, OpenError, Opened, Opening, Playback, Player, Runner,
     SessionFingerprint, SessionSource, ViewState,
 };
+pub use trial::{TrialOutcome, trial_run};

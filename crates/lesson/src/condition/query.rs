@@ -147,7 +147,7 @@ impl Query {
 
     /// Returns an error message if the stream, consumer, app, server, link or setting that the query names is
     /// missing.
-    pub(crate) fn missing_in(&self, world: &World) -> Option<String> {
+    pub fn missing_in(&self, world: &World) -> Option<String> {
         let Self::Of(thing, property) = self else { return None };
         let located = match thing.located(world) {
             Ok(located) => located,

@@ -102,6 +102,14 @@ impl Argument {
         }
     }
 
+    /// Returns its query, if it is one that uses the value of no control.
+    pub fn fixed_query(&self) -> Option<Query> {
+        match self {
+            Self::Query(words) if self.names().is_empty() => parse_query(words, str::to_owned).ok(),
+            _ => None,
+        }
+    }
+
     /// Returns its texts in this world, given the value for each name; none if the world has no such thing.
     pub(crate) fn texts(&self, world: &World, value: impl Fn(&str) -> String) -> Vec<String> {
         let context = Context::now(world);

@@ -54,7 +54,7 @@ impl Controls {
 
 impl Control {
     /// Returns the names of the controls whose values it uses, or that decide whether it is shown.
-    fn used_names(&self) -> impl Iterator<Item = &str> {
+    pub fn used_names(&self) -> impl Iterator<Item = &str> {
         let arguments = self.all_actions().flat_map(|action| match action {
             ControlAction::Command { arguments, .. } => arguments.as_slice(),
             ControlAction::Until(_) => &[],

@@ -1,5 +1,7 @@
 //! Parses the front matter: a lesson's title, and the world it begins in.
 
+use std::collections::BTreeMap;
+
 use crate::draw::DrawOptions;
 use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
 use crate::model::Lesson;
@@ -43,6 +45,10 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     for (line_number, line) in find("setup").map_or(&[][..], |entry| &entry.below) {
         setup.push(action::typed(*line_number, line.trim(), None)?);
     }
+    let mut app_lines = BTreeMap::new();
+    for &(line_number, line) in find("apps").map_or(&[][..], |entry| &entry.below) {
+        app_lines.insert(parse_key_value(line_number, line)?.0.to_owned(), line_number);
+    }
     Ok(Lesson {
         file: file.into(),
         outline: 0,
@@ -59,6 +65,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         minutes: find("minutes").map_or(Ok(1), Setting::number)?,
         draw,
         topology,
+        app_lines,
         setup,
         steps: Vec::new(),
         what_ifs: Vec::new(),
