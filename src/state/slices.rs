@@ -2,6 +2,7 @@
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::window;
+use windtunnel_engine::kernel::Job;
 
 /// The time of work after which the browser gets its turn, in milliseconds.
 const TURN_MS: f64 = 20.0;
@@ -18,6 +19,21 @@ pub(crate) fn work_briefly<T>(mut slice: impl FnMut() -> Option<T>) -> Option<T>
         let result = slice();
         if result.is_some() || now_ms() >= end {
             return result;
+        }
+    }
+}
+
+/// Works on a job until it ends. `goes_on` is asked after each turn of the browser; once it returns false,
+/// the job is dropped and there is no result.
+pub(crate) async fn run_job<T>(mut job: Job<T>, mut goes_on: impl FnMut() -> bool) -> Option<T> {
+    job.meter().set_clock(|| now_ms() as u64);
+    loop {
+        yield_to_browser().await;
+        if !goes_on() {
+            return None;
+        }
+        if let Some(result) = work_briefly(|| job.run_slice()) {
+            return Some(result);
         }
     }
 }

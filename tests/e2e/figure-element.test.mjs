@@ -86,7 +86,24 @@ test("Publish gives all that a figure needs, and its image waits for one press",
   const preview = page.frameLocator("iframe");
   await expect(button(preview, "Reset")).toBeVisible();
   const editor = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
-  await editor.fill((await editor.inputValue()).replaceAll("Order a mug", "Buy"));
+  const template = await editor.inputValue();
+
+  await test.step("a trial run warns of a misspelt name, and a search of an unseen caption", async () => {
+    const findings = page.getByRole("region", { name: "Errors and advice" });
+    await expect(findings.getByText("✓ No errors")).toBeVisible();
+    await button(findings, "Check the captions").click();
+    await expect(findings.getByText("each caption appeared")).toBeVisible();
+
+    await editor.fill(template.replace("{stream ORDERS last}", "{stream ORDRS last}"));
+    await button(findings, /^Advice in line \d+: .* Did you mean ORDERS\?/).click();
+    const selected = await editor.evaluate((it) => it.value.slice(it.selectionStart, it.selectionEnd));
+    expect(selected).toContain("{stream ORDRS last}");
+    await expect(findings.getByText("No errors")).toHaveCount(0);
+    await button(findings, "Check the captions").click();
+    await expect(findings.getByText("this caption never appeared")).toBeVisible();
+  });
+
+  await editor.fill(template.replaceAll("Order a mug", "Buy"));
   await expect(button(preview, "Buy")).toBeVisible();
 
   await page.getByRole("tab", { name: "Publish" }).click();

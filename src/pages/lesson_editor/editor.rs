@@ -3,7 +3,7 @@
 use leptos::html::Textarea;
 use leptos::prelude::*;
 use windtunnel_lesson::third_party::{Finding, ReviewVerdict, Severity};
-use windtunnel_player::lesson_editor;
+use windtunnel_player::lesson_editor::{self, TrialState};
 
 use super::drafts::DraftStore;
 use super::test_check::TestCheck;
@@ -52,10 +52,11 @@ pub(super) fn Editor(
 pub(super) fn Findings(
     field: NodeRef<Textarea>,
     verdict: RwSignal<Option<ReviewVerdict>>,
+    trial: RwSignal<Option<TrialState>>,
     reviewer: Reviewer,
 ) -> impl IntoView {
     let summary = move || match verdict.read().as_ref() {
-        Some(verdict) => lesson_editor::summary(verdict),
+        Some(verdict) => lesson_editor::summary(verdict, trial.read().as_ref()),
         None if reviewer.percent.read().is_some() => String::new(),
         None => "Not checked yet. The text is checked after each edit.".to_owned(),
     };
@@ -71,7 +72,9 @@ pub(super) fn Findings(
         }
     };
     let rows = move || {
-        let findings = verdict.get().map(|verdict| verdict.findings).unwrap_or_default();
+        let mut findings = verdict.get().map(|verdict| verdict.findings).unwrap_or_default();
+        findings.extend(trial.read().iter().flat_map(TrialState::findings).cloned());
+        findings.sort();
         findings.into_iter().map(row).collect_view()
     };
     view! {

@@ -18,13 +18,14 @@ use leptos::task::spawn_local;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, ReviewVerdict};
 use windtunnel_player::embed::USUAL_FIGURE_HEIGHT;
-use windtunnel_player::lesson_editor;
+use windtunnel_player::lesson_editor::{self, TrialState};
 use windtunnel_shapes::html;
 
 use super::header::ThemeButton;
 use crate::browser::read_file::allow_drop;
 use crate::browser::theme::Theme;
 use crate::state::review::{Interrupted, Reviewer};
+use crate::state::slices::run_job;
 use crate::widgets::embed_preview::AS_FIGURE;
 use crate::widgets::svg::fixed_markup;
 use crate::widgets::tabs::{Tabs, tab_id};
@@ -56,7 +57,12 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     // None before the first review, and if the last one was stopped.
     let verdict = RwSignal::new(None::<ReviewVerdict>);
     let playable = RwSignal::new(None::<Playable>);
+    // None unless the verdict is that of a playground without errors.
+    let trial = RwSignal::new(None::<TrialState>);
+    // The number of changes to the text. A trial run ends at the next one.
+    let edits = StoredValue::new(0_u64);
     let check = move |text: String| {
+        let edit = edits.get_value();
         spawn_local(async move {
             let new_verdict = match reviewer.review(&text, Audience::Author).await {
                 Ok(verdict) => Some(verdict),
@@ -69,13 +75,21 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                 .as_ref()
                 .and_then(|new_verdict| lesson_editor::step_at(new_verdict, &text, caret))
             {
-                playable.set(Some(Playable { text, step }));
+                playable.set(Some(Playable { text: text.clone(), step }));
             }
+            let job = new_verdict.as_ref().and_then(|it| lesson_editor::trial_job(it, &text));
+            trial.set(job.as_ref().map(|_| TrialState::Running));
             verdict.set(new_verdict);
+            if let Some(job) = job
+                && let Some(state) = run_job(job, || edits.try_get_value() == Some(edit)).await
+            {
+                trial.set(Some(state));
+            }
         });
     };
     Effect::new(move |before: Option<()>| {
         let typed = text.get();
+        edits.update_value(|edits| *edits += 1);
         spawn_local(async move {
             TimeoutFuture::new(before.map_or(0, |()| PAUSE_MS)).await;
             if text.get_untracked() == typed {
@@ -117,7 +131,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                 <section class="write__draft" aria-label="Draft">
                     <DraftButtons store/>
                     <Editor store field verdict/>
-                    <Findings field verdict reviewer/>
+                    <Findings field verdict trial reviewer/>
                 </section>
                 <section class="write__beside" aria-label="Preview and help">
                     <Tabs label="Beside the draft" names=TABS selected=tab/>

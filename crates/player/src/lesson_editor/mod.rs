@@ -2,12 +2,14 @@
 
 mod drafts;
 pub mod guide;
+mod trial;
 
 use windtunnel_engine::world::Role;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::third_party::ReviewVerdict;
 
 pub use drafts::{Drafts, OpenDraft};
+pub use trial::{TrialState, trial_job};
 
 /// The number of lines that get a number. No lesson has that many, but a text that is pasted may have.
 const MAX_NUMBERED_LINES: usize = 3_000;
@@ -74,8 +76,11 @@ pub fn step_at(verdict: &ReviewVerdict, text: &str, caret: u32) -> Option<usize>
     Some(steps.iter().rposition(|step| step.line <= line).unwrap_or(0))
 }
 
-/// Returns the result of a review in a sentence or two.
-pub fn summary(verdict: &ReviewVerdict) -> String {
+/// Returns the result of a review, and of the trial run after it, in a sentence or two.
+pub fn summary(verdict: &ReviewVerdict, trial: Option<&TrialState>) -> String {
+    if let Some(trial) = trial {
+        return trial.summary();
+    }
     let errors = match verdict.errors().count() {
         0 if verdict.lesson.as_deref().is_ok_and(has_exercise) => {
             return "✓ No errors. Your code was not run: try it and your solution in the preview."
@@ -83,9 +88,6 @@ pub fn summary(verdict: &ReviewVerdict) -> String {
         }
         0 if verdict.lesson.as_deref().is_ok_and(has_design_task) => {
             return "✓ The text has no errors. Its tests are checked separately.".to_owned();
-        }
-        0 if verdict.lesson.as_ref().is_ok_and(|lesson| lesson.is_playground) => {
-            return "✓ No errors. Try each control in the preview.".to_owned();
         }
         0 => return "✓ No errors. The lesson plays to its end.".to_owned(),
         1 => "1 error".to_owned(),
