@@ -114,8 +114,15 @@ impl Argument {
 
     /// Returns whether it asks for a reply, so that it is filled in only when its command is due.
     pub(crate) fn awaits_reply(&self) -> bool {
-        let Self::Query(words) = self else { return false };
-        self.names().is_empty() && parse_query(words, str::to_owned).is_ok_and(|it| it.is_reply())
+        self.fixed_query().is_some_and(|query| query.is_reply())
+    }
+
+    /// Returns its query, if it is one that uses the value of no control.
+    pub fn fixed_query(&self) -> Option<Query> {
+        match self {
+            Self::Query(words) if self.names().is_empty() => parse_query(words, str::to_owned).ok(),
+            _ => None,
+        }
     }
 
     /// Returns its texts in this world, given the value for each name; none if the world has no such thing.
