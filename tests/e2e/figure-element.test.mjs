@@ -36,6 +36,7 @@ test("the guide's figure joins its page, and shares a download with one that nam
   const site = await serve({ headers: { "Cache-Control": "no-store" } });
   await openCourse(`<body style="background: ${CREAM}">${example("figure", site.url)}`, {
     "/typo.txt": FILE.replace("--subjects", "--subject"),
+    "/spent.txt": FILE.replace(/```controls[\s\S]*/, `\`\`\`controls\n${example("figure-spent")}\`\`\`\n`),
     "/more.txt":
       FILE.replace("```controls\n", `$&${example("figure-controls")}`).replace(
         "```captions\n",
@@ -73,6 +74,31 @@ test("the guide's figure joins its page, and shares a download with one that nam
     await expect(more.getByText("Orders waiting").first()).toBeVisible();
     for (let n = 0; n < 3; n++) await button(more, "Publish without an ID").click();
     await expect(more.getByText("orders are waiting").first()).toBeVisible();
+  });
+
+  await test.step("its buttons take turns in one place, wait for their press, and end in Start again", async () => {
+    await page.evaluate(() => {
+      document.body.innerHTML = '<wind-tunnel figure src="spent.txt"></wind-tunnel>';
+    });
+    const spent = await frameOf(page);
+    await started(spent);
+    const leftOf = async (name) => (await button(spent, name).boundingBox()).x;
+    const place = await leftOf("Stop billing");
+    await button(spent, "Stop billing").press("Enter");
+    await expect(button(spent, "Delete the stream")).toBeFocused();
+    expect(await leftOf("Delete the stream")).toBe(place);
+    const height = await heightOf(spent);
+    await spent.evaluate(() => {
+      const note = ([{ target }]) => (globalThis.keptFocus ??= target === document.activeElement);
+      new MutationObserver(note).observe(document.activeElement, { attributeFilter: ["aria-disabled"] });
+    });
+    await page.keyboard.press("Enter");
+    await expect(button(spent, "Start again")).toHaveClass(/pri/);
+    expect(await spent.evaluate(() => globalThis.keptFocus)).toBe(true);
+    expect(await heightOf(spent)).toBe(height);
+    await button(spent, "Start again").click();
+    await expect(button(spent, "Stop billing")).toBeVisible();
+    await expect(button(spent, "Reset")).toBeVisible();
   });
 
   const warnings = [];

@@ -22,6 +22,7 @@ const ELSEWHERE = {
   figure: "figure-element",
   "figure-file": "figure-element",
   "figure-controls": "figure-element",
+  "figure-spent": "figure-element",
   "figure-caption": "figure-element",
   "figure-chart": "figure-element",
   figures: "figure-element",

@@ -47,8 +47,11 @@ impl Queries {
         if let Some(chart) = playground.chart() {
             queries.add(chart.line, &chart.query);
         }
-        for control in playground.controls().iter().flat_map(|controls| &controls.all) {
-            queries.add_control(control);
+        if let Some(controls) = playground.playground_controls() {
+            for control in &controls.all {
+                queries.add_control(control);
+            }
+            queries.add_conditions(controls.spent_when.iter().flatten());
         }
         queries
     }

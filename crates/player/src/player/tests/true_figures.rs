@@ -110,6 +110,7 @@ fn a_command_of_the_console_moves_nothing() {
     let mut player = open("work-queue-poison", COLUMN);
     let cards = |player: &mut Player| Vec::from_iter(player.stage().apps.iter().map(|it| it.rect));
     let before = cards(&mut player);
+    press(&mut player, "Start the packers", &[]);
     press(&mut player, "Set max deliver to 3", &[]);
     for _ in 0..20 {
         assert_eq!(cards(&mut player), before);
