@@ -81,7 +81,13 @@ fn press_at_random(script: &mut Script, rng: &mut Rng) {
             return;
         }
         let Some(press) = random_press(&view, rng) else { return script.add("> watch") };
-        script.add(&format!("> {press} ({} s)", pick(rng, &WATCH_SECONDS)));
+        let seconds = pick(rng, &WATCH_SECONDS);
+        if press.starts_with("choose") {
+            script.add(&format!("> {press}"));
+            script.add(&format!("> watch ({seconds} s)"));
+        } else {
+            script.add(&format!("> {press} ({seconds} s)"));
+        }
         script.add("> controls");
         let caption = script.player().view_model().caption.text();
         assert!(caption.ends_with(['.', '?', '"', '”']), "{caption:?} in:\n{}", script.text);

@@ -31,8 +31,9 @@ pub(super) fn undo_settings(script: &mut Script, name: &str, start: &ControlsVie
     }
     for (index, control) in start.shown() {
         let label = &control.label;
+        let now = &controls_of(script).states[index];
         match &start.states[index] {
-            state if *state == controls_of(script).states[index] => {}
+            state if state == now || *now == ControlState::Hidden => {}
             ControlState::Switch(_) => script.add(&format!("> use {label} (10 s)")),
             ControlState::Value(value) if let ControlKind::Slider(steps) = &control.kind => {
                 let step = &steps.all()[steps.position(value).unwrap()].value;

@@ -168,7 +168,7 @@ fn stored_story<'a>(cx: &Context<'a>, stream: &'a Arc<str>, seq: u64) -> Option<
             } else {
                 tell!(
                     Topic::ObjectComplete,
-                    "The metadata for {} is stored, which makes the object visible",
+                    "The metadata for {} is stored, which makes this version visible",
                     object
                 )
             }

@@ -1,5 +1,6 @@
 //! The attributes of streams, and of their messages and consumers.
 
+use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::jetstream::store::StoredMessage;
 use windtunnel_engine::kernel::{ProcState, Span};
 use windtunnel_engine::nats::api::{
@@ -27,6 +28,14 @@ pub(super) const STREAM: &[Attribute] = &[
     }),
     text("leader", |it| Some(it.server_name(hosted_stream(it)?.leader()?)))
         .with_meaning(Meaning::Server),
+    text("elected", |it| {
+        let replicas = hosted_stream(it)?.replicas;
+        let mut running = replicas.iter().filter(|copy| copy.state != ProcState::Down);
+        let winner =
+            running.find(|copy| copy.raft.is_some_and(|raft| raft.role() == RaftRole::Leader));
+        Some(it.server_name(winner?.server))
+    })
+    .with_meaning(Meaning::Server),
     text("cluster", |it| Some(lookup::cluster(it.world, hosted_stream(it)?.cluster))),
     number("replicas", |it| Some(hosted_stream(it)?.replicas.len() as u64)),
     number("complete", |it| {

@@ -179,11 +179,11 @@ fn a_press_that_waits_for_a_time_goes_on_without_an_event() {
     let mut player = figure("key-value-race");
     press(&mut player, "Both change the price", &[]);
     let began = player.world().now();
-    packets_during(&mut player, 2);
+    packets_during(&mut player, 3);
     let bob = player.world().client(player.world().process("bob").unwrap()).unwrap();
     let (_, update) = bob.ops().rfind(|(_, op)| op.part_of.is_none()).unwrap();
     let waited = update.started.since(began);
-    assert!(Span::millis(1_100) <= waited && waited <= Span::millis(1_200), "{waited}");
+    assert!(Span::millis(2_700) <= waited && waited <= Span::millis(2_800), "{waited}");
 }
 
 #[test]
