@@ -5,7 +5,7 @@ use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::{Count, TrackedMessage};
 use windtunnel_text::{capitalized, list};
 
-use crate::condition::{Context, Query};
+use crate::condition::{ConditionValue, Context, Query};
 use crate::prose::StyledText;
 
 /// The most characters of a value: the learner may have written it.
@@ -39,6 +39,10 @@ pub(crate) fn fill(sentence: &[Phrase], world: &World, context: &Context) -> Vec
 /// Returns the answer to a query. In a world with one cluster, a server has the name that the stage shows.
 fn value_text(query: &Query, world: &World, context: &Context) -> String {
     let value = query.answer(world, context);
+    if let ConditionValue::Span(span) = value {
+        // As a sentence has it, not as a command does: "2 min" instead of "2m0s".
+        return span.to_string();
+    }
     let text = value.to_string();
     if world.topology().clusters.len() == 1
         && let Some((_, short)) = text.split_once('/')

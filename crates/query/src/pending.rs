@@ -127,8 +127,10 @@ pub fn pending(world: &World, forecast: &mut Option<Forecast>) -> Poll<Vec<Pendi
             all.push(Pending { awaited: PendingThing::Effect, due });
         }
     }
-    // Even if no copy needs the link, its countdown must not freeze on the stage.
-    if has_reconnecting_link(world) {
+    // Even if no copy needs the link, its countdown must not freeze on the stage. And until the interest has
+    // crossed it, the link would look healthy, yet the next publish would find no responders.
+    let is_interest = |frame: &Frame| matches!(frame, Frame::Leaf(LeafOp::Sub { .. }));
+    if has_reconnecting_link(world) || (!busy && frames_in_flight(world).any(is_interest)) {
         all.push(Pending { awaited: PendingThing::Effect, due: Due::Soon(None) });
     }
     all.extend(world.streams().iter().filter_map(|stream| next_expiry(world, stream)));

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::Count;
-use windtunnel_lesson::captions::{Captions, TrueSince};
+use windtunnel_lesson::captions::{AuthorCaption, Captions, TrueSince};
 use windtunnel_lesson::condition::Context;
 use windtunnel_lesson::prose::StyledText;
 use windtunnel_model::{Caption, CaptionSpan};
@@ -70,13 +70,16 @@ impl<'a> AuthorCaptions<'a> {
             if words.code { CaptionSpan::Code(words.text) } else { CaptionSpan::Text(words.text) }
         };
         let spans = written.words(self.world, press).into_iter().map(span).collect();
+        // A true caption above this one has given way to it. What that one has told is no news any more.
+        let told_indices = self.since_press.true_captions.range(..=index);
+        let told = told_indices.filter_map(|(index, _)| self.captions.all.get(*index));
         Some(WrittenCaption {
             index,
             line: written.line,
             caption: Caption { spans, ..Caption::default() },
             reports_event,
-            mentions_failure: written.mentions_failure(self.world, press),
-            mentioned_trouble: written.mentioned_trouble().collect(),
+            mentions_failure: told.clone().any(|it| it.mentions_failure(self.world, press)),
+            mentioned_trouble: told.flat_map(AuthorCaption::mentioned_trouble).collect(),
             last_press: self.since_press.position,
         })
     }

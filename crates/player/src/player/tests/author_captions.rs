@@ -236,6 +236,15 @@ fn a_report_gives_way_to_a_caption_that_has_become_true_since_and_a_state_does_n
 }
 
 #[test]
+fn a_failure_that_a_report_has_told_does_not_come_back_when_the_report_gives_way() {
+    let mut player =
+        open("caption: Missed.|when: event no-responders|caption: Later.|when: elapsed > 2s");
+    assert_eq!(press(&mut player, "Miss"), "Missed.");
+    player.complete(PlayerCommand::SeekTime(player.world().now() + Span::secs(3)));
+    assert_eq!(player.caption(), "Later.");
+}
+
+#[test]
 fn a_report_ends_when_steady_traffic_has_moved_on() {
     let mut player = open("caption: The first one.|when: event stored 1|caption: Always.");
     start_press(&mut player, "Start");
