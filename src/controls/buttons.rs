@@ -24,8 +24,13 @@ pub(super) fn button(block: Block, index: usize) -> AnyView {
             // The click must not toggle the checkbox: it shows the state of the world.
             event.prevent_default();
             request_animation_frame(move || block.press(index, None));
-        } else if let Ok(Some(_)) = target.closest("button") {
-            block.press(index, None);
+        } else if let Ok(Some(button)) = target.closest("button") {
+            // The second click of a double click is not meant for a button that the first has brought.
+            let label = button.text_content();
+            if event.detail() <= 1 || block.clicked_label.get_value() == label {
+                block.clicked_label.set_value(label);
+                block.press(index, None);
+            }
         }
     };
     view! { <Markup shape on:click=press/> }.into_any()

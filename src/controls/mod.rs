@@ -48,6 +48,8 @@ struct Block {
     own_error: RwSignal<Option<OwnError>>,
     /// True once one of its controls was used.
     is_used: RwSignal<bool>,
+    /// The words on the button that was clicked last.
+    clicked_label: StoredValue<Option<String>>,
     /// Marks the terms of the glossary in labels; none in a figure, or if the labels are not in English.
     terms: StoredValue<Option<TermMarker>>,
     /// True in a figure, where a hidden control keeps its room.
@@ -160,6 +162,7 @@ pub(crate) fn ControlList(
             values: RwSignal::default(),
             own_error: RwSignal::new(None),
             is_used: RwSignal::new(false),
+            clicked_label: StoredValue::new(None),
             terms: StoredValue::new(if is_figure { None } else { terms }),
             is_figure,
         };

@@ -48,6 +48,8 @@
   let showsAllControls = false;
   /** @type {Element | undefined} The last element that had the focus. */
   let focused;
+  /** @type {Promise<unknown> | undefined} Resolves when the visitor lets go of the still's last pressed part. */
+  let released;
   /** True once the policy of the page's host has refused a request. */
   let isRefused = false;
   /** @type {number | undefined} */
@@ -277,10 +279,13 @@
   /** Lets the still fade, because the live picture is laid out for the real size and so differs a little. */
   async function fadeOut() {
     const still = byId("still");
+    // A drag or a click would end with the element on which it began.
+    await released;
     if (!still || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
     const fade = still.animate({ opacity: 0 }, { duration: FADE, fill: "forwards" });
     await new Promise((resolve) => setTimeout(resolve, FADE));
     fade.cancel();
+    await released;
   }
 
   /**
@@ -315,8 +320,11 @@
         continue;
       }
       element.removeAttribute("aria-busy");
-      // In a figure, a button is busy while an earlier press runs.
-      while (successor(element)?.ariaDisabled === "true") await nextFrame();
+      // In a figure, a button is busy while an earlier press runs. It ignores a repetition of its own press.
+      const isBusy = () => successor(element)?.ariaDisabled === "true";
+      await nextFrame();
+      if (isBusy() && uses[n - 1]?.element === element) continue;
+      while (isBusy()) await nextFrame();
       repeatPress(element);
       const pause = Math.min((uses[n + 1]?.at ?? at) - at, MAX_PAUSE);
       await Promise.race([interrupted, new Promise((resolve) => setTimeout(resolve, pause))]);
@@ -364,6 +372,16 @@
     element.setAttribute("aria-busy", "true");
     if (!isEmbed) progressBar().labels[0].textContent = "Waiting for the simulator…";
     load();
+  }
+
+  /** @param {PointerEvent} event */
+  function onPointerDown({ target }) {
+    if (!(target instanceof Element && target.closest("#still .control"))) return;
+    released = new Promise((resolve) => {
+      // The click follows the release in the same task.
+      const end = () => setTimeout(resolve);
+      for (const type of ["pointerup", "pointercancel", "blur"]) addEventListener(type, end, { once: true });
+    });
   }
 
   /** @param {MouseEvent} event */
@@ -446,6 +464,7 @@
     reloadAfterBuilds();
     addEventListener("error", (event) => showPanic(event.error));
     addEventListener("unhandledrejection", (event) => showPanic(event.reason));
+    addEventListener("pointerdown", onPointerDown);
     addEventListener("click", onClick);
     addEventListener("input", onInput);
     addEventListener("submit", onSubmit);

@@ -37,5 +37,5 @@ pub use explanation::{Clue, Remedy, Tense};
 pub use facts::Facts;
 pub use find::absence::is_watched;
 pub use offer::{Offer, offers};
-pub use session::{diagnose_session, silent_failure};
+pub use session::{diagnose_session, silent_failure, unknown_name};
 pub use stream_ref::StreamRef;

@@ -4,6 +4,7 @@ use windtunnel_console::{CommandState, ConsoleEntry, LineKind, Output, Session};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::CallId;
 
+use crate::cause::message::{Fate, MessageCause, Wanted};
 use crate::cause::publish::PublishCause;
 use crate::cause::{consumer, stream};
 use crate::facts::FactRole;
@@ -57,6 +58,29 @@ pub fn silent_failure(entry: &ConsoleEntry, world: &World, facts: &Facts) -> Opt
     })
 }
 
+/// Returns the diagnosis of a failed line if it names a stream, consumer or key that has never existed.
+pub fn unknown_name(entry: &ConsoleEntry, world: &World, facts: &Facts) -> Option<Diagnosis> {
+    let app = world.process(&entry.client)?;
+    let calls: Vec<CallId> = entry.op_ids().map(CallId::Op).collect();
+    let found = Caller { world, facts, app }.diagnose(&calls, Ending::Failed)?;
+    let is_unknown_key = matches!(
+        found.cause,
+        Cause::Message(MessageCause { wanted: Wanted::Subject(_), fate: Fate::NotSeen, .. })
+    );
+    (never_existed(&found.cause) || is_unknown_key).then_some(found)
+}
+
+/// Returns whether the cause is a stream or a consumer that is missing without having been deleted.
+fn never_existed(cause: &Cause) -> bool {
+    match cause {
+        Cause::Stream(stream::StreamCause::Missing { was_deleted, .. }) => !was_deleted,
+        Cause::Consumer(it) => {
+            matches!(it.reason, consumer::ConsumerReason::Missing { was_deleted: false, .. })
+        }
+        _ => false,
+    }
+}
+
 fn diagnose(
     entry: &ConsoleEntry,
     output: &Output,
@@ -75,15 +99,8 @@ fn diagnose(
     };
     let calls: Vec<CallId> = entry.op_ids().map(CallId::Op).collect();
     let found = Caller { world, facts, app }.diagnose(&calls, ending)?;
-    let never_existed = match &found.cause {
-        Cause::Stream(stream::StreamCause::Missing { was_deleted, .. }) => !was_deleted,
-        Cause::Consumer(it) => {
-            matches!(it.reason, consumer::ConsumerReason::Missing { was_deleted: false, .. })
-        }
-        _ => false,
-    };
     // The command's own hint already lists the existing names.
-    let is_already_hinted = never_existed
+    let is_already_hinted = never_existed(&found.cause)
         && ending == Ending::Failed
         && output.lines.last().is_some_and(|it| it.kind == LineKind::Hint);
     // Having no messages is normal for a command that only waits for them, or creates a consumer.

@@ -235,8 +235,8 @@ fn describe(error: ScriptError) -> Option<String> {
     match error {
         ScriptError::Refused(why) => Some(why),
         ScriptError::CommandFailed(output) => {
-            let printed: Vec<&str> = output.lines.iter().map(|line| line.text.as_str()).collect();
-            Some(format!("this command fails: {}", printed.join(" ")))
+            let printed = output.lines.iter().map(|line| line.text.trim_end_matches('.'));
+            Some(format!("this command fails: {}", printed.collect::<Vec<_>>().join(". ")))
         }
         ScriptError::NoAnswer(_) | ScriptError::NotMet(_) | ScriptError::NotReady => None,
     }

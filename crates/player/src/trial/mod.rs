@@ -2,8 +2,9 @@
 //! works. A review cannot find that, because a name that is missing at the start may be created later.
 //!
 //! `plan` has the order of the presses, and `visit` plays them. `needs` follows what mirrors, sources and
-//! apps depend on, and `queries` follows the queries of the file.
+//! apps depend on, `queries` the queries of the file, and `commands` the commands of its controls.
 
+mod commands;
 mod needs;
 mod plan;
 mod queries;
@@ -19,6 +20,7 @@ use windtunnel_engine::world::{TopologyError, World};
 use windtunnel_lesson::controls::Controls;
 use windtunnel_lesson::{Diagnostic, Lesson};
 
+use commands::Commands;
 use needs::{Actor, Needs};
 use plan::Plan;
 use queries::Queries;
@@ -55,7 +57,8 @@ pub async fn trial_run(playground: &Lesson, meter: &Meter) -> Result<TrialOutcom
         playground.build_world_with(meter, |line, world| needs.note_line(line, world)).await?;
     let queries = Queries::new(playground);
     let limit = meter.total() + MAX_FIRST_WORK;
-    let mut trial = Trial { controls, start, needs, queries, meter, limit };
+    let commands = Commands::default();
+    let mut trial = Trial { controls, start, needs, queries, commands, meter, limit };
     let uses = plan::uses(controls);
     for plan in plan::first(&uses) {
         if trial.play(&plan).await.is_err() {
@@ -81,6 +84,7 @@ struct Trial<'a> {
     start: World,
     needs: Needs,
     queries: Queries,
+    commands: Commands,
     meter: &'a Meter,
     /// The total of the meter at which it stops.
     limit: Work,
@@ -94,12 +98,14 @@ impl Trial<'_> {
         self.look(visit.world()).await;
         let mut actor = Actor::Setup;
         for it in &plan.uses {
+            let earlier_commands = visit.console().entries().len();
             if visit.press(self.controls, it).await? {
                 let deadline = visit.world().now() + MAX_PRESS_TIME;
                 while visit.is_pressing() && visit.world().now() < deadline {
                     self.watch(&mut visit, Span::ZERO).await?;
                 }
                 self.watch(&mut visit, WATCH_TIME).await?;
+                self.commands.collect(&visit, earlier_commands, it.line);
                 actor = Actor::Control(it.line);
                 self.needs.collect(visit.world(), actor);
             }
@@ -128,7 +134,8 @@ impl Trial<'_> {
     }
 
     fn warnings(&self) -> BTreeSet<Diagnostic> {
-        self.needs.warnings().into_iter().chain(self.queries.warnings()).collect()
+        let needs = self.needs.warnings().into_iter();
+        needs.chain(self.queries.warnings()).chain(self.commands.warnings()).collect()
     }
 }
 

@@ -71,6 +71,17 @@ fn a_copy_that_never_reaches_its_origin_is_warned_of() {
 }
 
 #[test]
+fn a_command_with_a_name_that_never_exists_is_warned_of() {
+    let button = |command: &str| shop("", "", &format!("button: Try|do: nats {command}"));
+    assert_warns(&button("kv put confg size 4"), "button: Try", "config in us-east had a similar");
+    assert_warns(&button("kv get config colur"), "button: Try", "colur");
+    assert_warns(&button("consumer next ORDERS-US packng"), "button: Try", "packng");
+    // Another control puts this key, and an author may want a command to be refused.
+    assert_silent(&button("kv get config size"));
+    assert_silent(&button("kv create config colour blue"));
+}
+
+#[test]
 fn deleting_a_broken_copy_does_not_repair_it() {
     let delete = "button: Delete|do: cli-eu-west> nats stream rm ALL --force";
     assert_warns(&shop(SOURCE, "--source ORDERS-US", delete), "add ALL", "domain us-east");

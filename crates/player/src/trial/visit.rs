@@ -2,6 +2,7 @@
 //! of the time on history and captions.
 
 use windtunnel_console::Session;
+use windtunnel_diagnosis::Facts;
 use windtunnel_engine::kernel::{EventId, Machine, Span, Work};
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Press;
@@ -19,6 +20,7 @@ const POLL_EVENTS: u64 = 4;
 pub(super) struct Visit {
     world: World,
     console: Session,
+    facts: Facts,
     presses: Vec<Press>,
     /// The total of the world's meter at which it stops.
     limit: Work,
@@ -26,11 +28,20 @@ pub(super) struct Visit {
 
 impl Visit {
     pub(super) fn new(world: World, limit: Work) -> Self {
-        Self { world, console: Session::new("cli"), presses: Vec::new(), limit }
+        let console = Session::new("cli");
+        Self { world, console, facts: Facts::default(), presses: Vec::new(), limit }
     }
 
     pub(super) const fn world(&self) -> &World {
         &self.world
+    }
+
+    pub(super) const fn console(&self) -> &Session {
+        &self.console
+    }
+
+    pub(super) const fn facts(&self) -> &Facts {
+        &self.facts
     }
 
     /// Returns whether a press has commands left.
@@ -78,6 +89,7 @@ impl Visit {
     async fn step(&mut self) -> Result<(), OutOfWork> {
         let first = EventId(self.world.sim().trace().len());
         self.world.step();
+        self.facts.capture(&self.world);
         let world = &self.world;
         let is_at_client =
             world.sim().trace().since(first).any(|it| world.client(it.place).is_some());
@@ -109,6 +121,7 @@ impl Visit {
             for input in &inputs {
                 self.count(0).await?;
                 let _ = self.world.try_apply_input(input);
+                self.facts.capture(&self.world);
             }
         }
     }
