@@ -5,10 +5,13 @@ import { started } from "./support/wait.mjs";
 
 /** Opens a figure, and returns a function that lets its engine arrive. */
 async function openWithoutEngine(page, name) {
-  const { promise, resolve } = Promise.withResolvers();
-  await page.route("**/*.wasm", (route) => promise.then(() => route.continue()));
+  let sendEngine;
+  const isSent = new Promise((resolve) => {
+    sendEngine = resolve;
+  });
+  await page.route("**/*.wasm", (route) => isSent.then(() => route.continue()));
   await page.goto(`figure-${name}.html?figure=1`);
-  return resolve;
+  return sendEngine;
 }
 
 test("a drag outlasts the arrival of the engine", async ({ page }) => {

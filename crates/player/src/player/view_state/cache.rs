@@ -14,8 +14,9 @@ use crate::player::timeline::Timeline;
 pub(super) enum DrawnAt {
     /// This position.
     Position(u64),
-    /// Some position within this slice of the running clock.
-    Slice(u64),
+    /// Some position within this slice of the running clock. A press ends a slice, because its caption is
+    /// shown at once.
+    Slice { number: u64, last_action: Option<u64> },
 }
 
 /// Identifies the world that a part shows, and the traffic that is shown of it.
@@ -35,8 +36,11 @@ impl WorldKey {
 
     /// Returns a key that stays the same during a slice of the clock, if it has one. While the clock runs
     /// fast, something happens in every frame; a part that takes long is then drawn once per slice.
-    pub(super) fn within(self, slice: Option<u64>) -> Self {
-        Self { at: slice.map_or(self.at, DrawnAt::Slice), ..self }
+    pub(super) fn within(self, slice: Option<u64>, timeline: &Timeline) -> Self {
+        let Some(number) = slice else { return self };
+        let inputs = timeline.inputs_before(timeline.world().position());
+        let last_action = inputs.iter().rfind(|it| !it.input.is_reply()).map(|it| it.position);
+        Self { at: DrawnAt::Slice { number, last_action }, ..self }
     }
 }
 

@@ -102,7 +102,7 @@ impl ViewState {
         let mut known = WorldKey::exact(timeline);
         known.at = DrawnAt::Position(timeline.history().furthest_state_covering(here).position());
         let key = JourneyKey {
-            known: known.within(self.slice),
+            known: known.within(self.slice, timeline),
             message,
             is_following: timeline.is_following(),
         };

@@ -309,7 +309,7 @@ impl ViewState {
 
     /// Returns the key of the world, for a part that takes long to draw.
     fn world_key(&self, timeline: &Timeline) -> WorldKey {
-        WorldKey::exact(timeline).within(self.slice)
+        WorldKey::exact(timeline).within(self.slice, timeline)
     }
 
     fn in_use(&mut self, timeline: &Timeline, caption: &Caption) -> Vec<Entity> {
