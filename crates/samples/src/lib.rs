@@ -11,7 +11,8 @@
 //!
 //! The test step `lessons` runs the programs that lessons show, and those for the calls that
 //! `tests/clients/samples.md` makes, on the real nats-server. Those in Go are compiled; the commands of the
-//! CLI are only parsed, by this page's console. `tests/clients/python/hostile.py` runs samples with hostile data.
+//! CLI are only parsed, by this page's console. `tests/clients/python/hostile.py` runs samples with hostile
+//! data.
 
 mod action;
 mod build;

@@ -1,5 +1,5 @@
-//! A playground before the engine has loaded. It has the elements and classes of the live page in `src/pages`,
-//! so the same style sheets lay it out, and nothing moves when the engine takes over.
+//! A playground before the engine has loaded. It has the elements and classes of the live page in
+//! `src/pages`, so the same style sheets lay it out, and nothing moves when the engine takes over.
 //! `tests/e2e/stills.test.mjs` compares the two.
 
 use maud::{Markup, html};

@@ -1,5 +1,5 @@
-//! The ways to do the tasks of lessons, as `solutions.md` lists them: by clicking, by typing, and in an unusual
-//! way.
+//! The ways to do the tasks of lessons, as `solutions.md` lists them: by clicking, by typing, and in an
+//! unusual way.
 
 use windtunnel_engine::world::faults::{CRASH, CUT, PAUSE, STOP};
 use windtunnel_engine::world::{ClusterId, Input};

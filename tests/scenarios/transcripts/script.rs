@@ -202,8 +202,8 @@ fn command(world: &World, verb: &str, rest: &str) -> PlayerCommand {
     }
 }
 
-/// Returns the thing that is written as `APP`, `REGION/STREAM`, `REGION/STREAM/CONSUMER`, `REGION/STREAM/SEQ`,
-/// or `REGION/STREAM/<` for the arrow into that stream.
+/// Returns the thing that is written as `APP`, `REGION/STREAM`, `REGION/STREAM/CONSUMER`,
+/// `REGION/STREAM/SEQ`, or `REGION/STREAM/<` for the arrow into that stream.
 fn entity(world: &World, name: &str) -> Entity {
     let parts: Vec<&str> = name.split('/').collect();
     let [region, stream, rest @ ..] = parts.as_slice() else {

@@ -79,8 +79,8 @@ impl Template {
         Ok(Self { client, words, verb, is_console_only, placeholders })
     }
 
-    /// Returns the app that runs the command, which is `default` unless the line names one. Returns `None` for
-    /// a command such as `fault` or `link`, which changes the simulation without a client.
+    /// Returns the app that runs the command, which is `default` unless the line names one. Returns `None`
+    /// for a command such as `fault` or `link`, which changes the simulation without a client.
     pub fn app<'a>(&'a self, default: &'a str) -> Option<&'a str> {
         if self.is_console_only {
             return None;

@@ -119,7 +119,8 @@ fn no_messages(world: &World, app: ProcId, subscribed: &Subscribed) -> Option<Su
         .or(Some(SubscriptionCause::NothingPublished { subject, stored_in }))
 }
 
-/// Returns the cause for a pattern with a `*` or a `>` that is only part of a token, and so is not a wildcard.
+/// Returns the cause for a pattern with a `*` or a `>` that is only part of a token, and so is not a
+/// wildcard.
 pub(crate) fn partial_wildcard(pattern: &str) -> Option<SubscriptionCause> {
     let token = pattern.split('.').find(|token| token.len() > 1 && token.contains(['*', '>']))?;
     Some(SubscriptionCause::PartialWildcard { token: token.to_owned() })

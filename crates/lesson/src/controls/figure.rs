@@ -36,7 +36,8 @@ impl Controls {
         places
     }
 
-    /// Returns whether the experiment cannot be repeated in this world, so that a figure offers *Start again*.
+    /// Returns whether the experiment cannot be repeated in this world, so that a figure offers *Start
+    /// again*.
     pub fn is_spent(&self, world: &World) -> bool {
         let context = Context::now(world);
         self.spent_when.iter().any(|all| all.iter().all(|it| it.holds(world, &context)))

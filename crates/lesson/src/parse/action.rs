@@ -10,8 +10,8 @@ use windtunnel_engine::world::Input;
 
 use super::app;
 
-/// Parses a line `do:` of a goal or a test. As in a control, it is a line of the console, or `until …`. It may
-/// also be the name of a block and a line of that block: `run …`, `app …`, `set …` or `fault …`.
+/// Parses a line `do:` of a goal or a test. As in a control, it is a line of the console, or `until …`. It
+/// may also be the name of a block and a line of that block: `run …`, `app …`, `set …` or `fault …`.
 pub(crate) fn any(line_number: u32, line: &str) -> ParseResult<LessonAction> {
     let (kind, rest) = line.split_once(' ').unwrap_or((line, ""));
     let in_block = parse_in_block(kind, line_number, rest.trim(), None);

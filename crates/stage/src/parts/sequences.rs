@@ -193,8 +193,8 @@ impl<'a> Sequences<'a> {
         stored.take_while(|message| range.contains(&message.seq)).count()
     }
 
-    /// Returns whether it is a mirror that lacks a message among the first [`MAX_SCANNED`] of a range, although
-    /// it has earlier and later ones.
+    /// Returns whether it is a mirror that lacks a message among the first [`MAX_SCANNED`] of a range,
+    /// although it has earlier and later ones.
     pub(super) fn is_mirror_with_gap(&self, range: &RangeInclusive<u64>) -> bool {
         let start = self.first.max(*range.start());
         let stored = self.stream.store().iter_from(start).take(MAX_SCANNED);

@@ -140,8 +140,8 @@ impl CopyLog {
             && !self.source.starts_after(seq, at)
     }
 
-    /// Returns the sequence after which the replicas of its stream continue, in an origin that was `created` at
-    /// this time. Unlike a mirror, a source notices that its origin is another stream, and begins again.
+    /// Returns the sequence after which the replicas of its stream continue, in an origin that was `created`
+    /// at this time. Unlike a mirror, a source notices that its origin is another stream, and begins again.
     pub(super) fn position<'a>(
         &self,
         replicas: impl Iterator<Item = &'a HostedStream>,

@@ -34,7 +34,8 @@ impl<'a> ToldHarms<'a> {
     }
 
     /// Returns the latest harm, all harms that are unread, and those that grew in the same action or at about
-    /// the same time. Returns none if a press has failed since, or if all are read and later news has the caption.
+    /// the same time. Returns none if a press has failed since, or if all are read and later news has the
+    /// caption.
     pub(super) fn with_unread(playback: &'a Playback, is_unread: impl Fn(&Harm) -> bool) -> Self {
         let mut harms = harms_in_view(playback);
         let Some(latest) = harms.iter().copied().max_by_key(|harm| harm.grew) else {

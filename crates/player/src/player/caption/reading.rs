@@ -139,7 +139,8 @@ impl Reading {
         self.harms = readings;
     }
 
-    /// Returns the harms for the caption, with those that are unread; none while something else is being read.
+    /// Returns the harms for the caption, with those that are unread; none while something else is being
+    /// read.
     pub(super) fn harms<'a>(&self, playback: &'a Playback) -> ToldHarms<'a> {
         if self.is_reading_other(playback) {
             return ToldHarms::default();

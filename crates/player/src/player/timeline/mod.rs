@@ -1,5 +1,5 @@
-//! All branches of history, each with its hops, console, moments and presses, and the cursor. The [`Timeline`] owns
-//! them.
+//! All branches of history, each with its hops, console, moments and presses, and the cursor. The
+//! [`Timeline`] owns them.
 //!
 //! It knows nothing of lessons that are being played, of modes or of screen time.
 
