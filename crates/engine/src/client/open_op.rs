@@ -3,6 +3,7 @@
 //! The client looks an operation up once for each event. Code that gets an [`OpenOp`] need not check again
 //! that it exists and has not ended.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time, TimerId};
@@ -39,6 +40,8 @@ pub(super) struct OpProgress {
     pub(super) timer: Option<TimerId>,
     /// The time at which it gives up, if it has a limit.
     pub(super) deadline: Option<Time>,
+    /// The start and the end of its wait for the ack of a publish.
+    pub(super) ack_wait: Option<Range<Time>>,
     /// True if it waits for a connection before it can continue.
     pub(super) waits_for_connection: bool,
 }

@@ -1,8 +1,9 @@
 //! Publishing to a stream, with acknowledgements: one message after the other, or content in chunks.
 
+use std::ops::Range;
 use std::sync::Arc;
 
-use crate::kernel::Span;
+use crate::kernel::{Span, Time};
 use crate::nats::api::ApiError;
 use crate::nats::{Message, NO_RESPONDERS, Subject};
 
@@ -23,6 +24,12 @@ pub(super) fn is_error(ack: &Message) -> bool {
 }
 
 impl OpRecord {
+    /// Returns when it began to wait for the ack of a publish, and when it will time out; none unless it
+    /// waits for one.
+    pub fn ack_wait(&self) -> Option<Range<Time>> {
+        self.progress.ack_wait.clone().filter(|_| self.outcome.is_none())
+    }
+
     /// Returns, for an upload, the number of acknowledged messages, and of all messages.
     pub fn upload_progress(&self) -> Option<(u64, u64)> {
         let Call::Upload(upload) = &*self.call else { return None };
@@ -94,12 +101,14 @@ impl OpenOp<'_> {
     /// Publishes the current message, and waits for its acknowledgement.
     pub(super) fn publish_next(&mut self, message: &Draft) {
         let message = message.fill(self.progress.done + 1, None);
+        self.progress.ack_wait = Some(self.cx.now()..self.cx.now() + self.call.timeout());
         self.request(message, self.call.timeout());
     }
 
     /// Handles the acknowledgement of the current message.
     pub(super) fn on_ack(&mut self, ack: Message) -> Next {
         let Call::JsPublish { message, count, retries, .. } = self.call else { return Next::Wait };
+        self.progress.ack_wait = None;
         if is_no_responders(&ack) {
             if self.progress.tries >= *retries {
                 return Next::End(CallOutcome::NoResponders);

@@ -60,6 +60,8 @@ pub enum Activity {
     Publishing {
         /// The number of the message.
         count: u64,
+        /// True if it sends the message again after a timeout.
+        will_retry: bool,
     },
     /// It works on a message.
     Working {

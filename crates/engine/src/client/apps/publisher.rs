@@ -32,7 +32,10 @@ pub(super) struct PublisherState {
 impl PublisherState {
     pub(super) fn activity(&self, settings: &Publisher, counters: &Counters) -> Activity {
         match self.open {
-            Some(_) => Activity::Publishing { count: counters.published },
+            Some(_) => Activity::Publishing {
+                count: counters.published,
+                will_retry: settings.may_repeat(self.repeated),
+            },
             None if !settings.running => Activity::Off,
             None if self.to_resend.is_none() && settings.is_done(counters) => Activity::Done,
             None => Activity::Idle,

@@ -179,6 +179,29 @@ impl MessageStore {
             .filter_map(|seq| self.get(seq))
     }
 
+    /// Returns the last of the messages that follow the one with this sequence without a gap; none if it is
+    /// not stored. It reads none of them.
+    pub fn end_of_run(&self, seq: u64) -> Option<u64> {
+        self.get(seq)?;
+        let rank = self.messages.rank(&seq) as u64;
+        let is_unbroken = |end: u64| {
+            self.get(end).is_some() && self.messages.rank(&end) as u64 - rank == end - seq
+        };
+        let (mut known, mut limit) = (seq, self.last()?.seq);
+        if is_unbroken(limit) {
+            return Some(limit);
+        }
+        while limit - known > 1 {
+            let middle = known.midpoint(limit);
+            if is_unbroken(middle) {
+                known = middle;
+            } else {
+                limit = middle;
+            }
+        }
+        Some(known)
+    }
+
     /// Returns the sequences missing between the first message and the last sequence; if there are very many,
     /// the first ones.
     pub fn deleted(&self) -> Vec<u64> {

@@ -4,6 +4,7 @@
 //! removed. Duplicates do not refresh it. IDs are not replicated: a server that starts, or catches up with
 //! others, finds the IDs in the messages that are still there.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::jetstream::cow::CowMap;
@@ -47,7 +48,30 @@ impl Dedupe {
     }
 }
 
+/// A message ID by which a stream would recognise a duplicate.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RememberedId {
+    /// The value of the header `Nats-Msg-Id`.
+    pub id: Arc<str>,
+    /// The sequence of the message that had it.
+    pub seq: u64,
+    /// Its duplicate window.
+    pub during: Range<Time>,
+}
+
 impl Stream {
+    /// Returns the IDs that it remembers at a time, the newest first.
+    pub fn remembered_ids(&self, now: Time) -> impl Iterator<Item = RememberedId> {
+        let window = self.config.duplicate_window().unwrap_or_default();
+        let by_age = self.dedupe.ages.iter_back_from(&(Time::MAX, u64::MAX));
+        let all = by_age.map(move |(&(at, seq), id)| RememberedId {
+            id: Arc::clone(id),
+            seq,
+            during: at..at + window,
+        });
+        all.take_while(move |it| now < it.during.end)
+    }
+
     /// Reads the IDs from the stored messages when the server starts. That of the last message, too, is only
     /// known within the duplicate window.
     pub(crate) fn rebuild_ids(&mut self, now: Time) {

@@ -44,7 +44,7 @@ use dedupe::Dedupe;
 use schedule::Schedules;
 
 pub use atomic_batch::Abandoned;
-pub use dedupe::MSG_ID;
+pub use dedupe::{MSG_ID, RememberedId};
 pub(crate) use direct::DirectReply;
 pub use expire::Expired;
 pub(crate) use expire::{is_expiry_marker, is_marker};

@@ -110,6 +110,15 @@ impl StreamHarm {
         found
     }
 
+    /// Returns the next sequence whose marks differ from those of this one.
+    pub fn next_change(&self, seq: u64) -> Option<u64> {
+        let change = |count| {
+            let run = self.runs(count, &(seq..=u64::MAX - 1)).next()?;
+            Some(if *run.start() > seq { *run.start() } else { run.end() + 1 })
+        };
+        Count::HARM.into_iter().filter_map(change).min()
+    }
+
     fn runs(
         &self,
         count: Count,
