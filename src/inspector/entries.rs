@@ -94,6 +94,7 @@ fn cell(player: PlayerHandle, cell: EntryCell) -> impl IntoView {
         CellKind::Tombstone => "strip__cell hold tombstone",
         CellKind::Orphan => "strip__cell hold orphan",
         CellKind::Gap
+        | CellKind::Hole
         | CellKind::Appended
         | CellKind::Expected
         | CellKind::Missing

@@ -1,12 +1,15 @@
 //! The line `draw:` of a file, with which an author decides what the stage shows.
 
+use std::sync::Arc;
+
 use crate::error::unknown;
+use crate::looks::Looks;
 
 /// The options with which a file asks the stage to draw more, or in another form.
 ///
 /// A full page always has replica counts, status lines and API traffic. A figure has them only if they are
 /// asked for here, or if a fault concerns them.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DrawOptions {
     /// True if regions are unfolded, with each server beside its own messages, and all hops.
     pub servers: bool,
@@ -16,10 +19,16 @@ pub struct DrawOptions {
     pub status: bool,
     /// True if a figure has the requests to the JetStream API, and their replies.
     pub api: bool,
-    /// True if messages are small squares of one size.
+    /// True if messages are tokens of one size, without their subjects and payloads.
     pub tokens: bool,
     /// True if a bucket has only its keys, without the messages of its stream.
     pub keys: bool,
+    /// True if a stream shows the message IDs that it remembers.
+    pub ids: bool,
+    /// True if a copy without contact also shows the lag that it reports, which is too small.
+    pub lag: bool,
+    /// The icons and colours below `look:`.
+    pub looks: Arc<Looks>,
 }
 
 impl DrawOptions {
@@ -30,6 +39,8 @@ impl DrawOptions {
             let mut flags = [
                 ("tokens", &mut options.tokens),
                 ("keys", &mut options.keys),
+                ("ids", &mut options.ids),
+                ("lag", &mut options.lag),
                 ("servers", &mut options.servers),
                 ("replicas", &mut options.replicas),
                 ("status", &mut options.status),

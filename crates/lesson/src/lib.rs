@@ -52,8 +52,10 @@ mod kv_status;
 #[cfg(test)]
 mod last_call_tests;
 pub mod limits;
+mod looks;
 mod mentions;
 pub mod model;
+mod motif;
 pub mod page;
 mod parse;
 pub mod place;
@@ -79,7 +81,9 @@ pub use compare::first_difference;
 pub use draw::DrawOptions;
 pub use error::{Diagnostic, LessonError};
 pub use kv_status::describe_kv_status;
+pub use looks::{Look, LookOf, Looks};
 pub use model::{Item, ItemId, Lesson, LessonStep, Part};
+pub use motif::{Colour, Motif};
 pub use parse::{parse_snippet, unquoted};
 pub use play::{
     EngineAnswer, ItemState, Judgement, LessonEvent, MissReason, PlayedEntry, Playthrough,

@@ -21,7 +21,7 @@ fn playground(name: &str) -> (World, Slots) {
     let file = format!("playgrounds/{name}.md");
     let playground = Lesson::parse(&file, &read_content(&file)).unwrap();
     let mut slots = Slots::default();
-    slots.draw = playground.draw;
+    slots.draw = playground.draw.clone();
     if playground.draw.servers {
         slots.unfolding = Unfolding::Always;
     }

@@ -31,6 +31,8 @@ pub struct AppPill {
     pub state: ProcState,
     /// True if it is switched off: it runs, but does nothing.
     pub is_off: bool,
+    /// True if it cannot reach a majority of its cluster's servers.
+    pub is_cut_off: bool,
     /// The server it is connected to.
     pub connected_to: Option<ProcId>,
     /// The button on it, if it has one.
@@ -41,7 +43,9 @@ pub struct AppPill {
     pub words: Vec<Label>,
     /// Its tasks, or the chunks of its object.
     pub chips: Vec<Chip>,
-    /// The progress bar of the task that it is working on.
+    /// The message for whose ack it waits, beside its card.
+    pub held: Option<Chip>,
+    /// The progress bar of the task that it is working on, or the ring of its wait for an ack.
     pub timer: Option<Timer>,
     /// True if it follows its message along a row of tokens.
     pub slides: bool,

@@ -6,7 +6,7 @@ use windtunnel_engine::world::results::Count;
 use windtunnel_query::Entity;
 
 use super::geometry::{Label, Rect};
-use crate::Tone;
+use crate::{Face, Tone};
 
 /// The contents of a cell.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,6 +35,8 @@ pub enum CellKind {
     Old,
     /// A chunk that no object owns: red, with a dashed outline.
     Orphan,
+    /// A removed chunk that its object still needs: red and dashed, with a cross.
+    Hole,
     /// A message that some server cannot read on its disk: with a crack.
     Damaged,
 }
@@ -42,7 +44,7 @@ pub enum CellKind {
 impl CellKind {
     /// Returns whether the cell stands for a message that is there, in the stream or in a log.
     pub const fn is_held(self) -> bool {
-        !matches!(self, Self::Gap | Self::Lost | Self::Expected | Self::Missing)
+        !matches!(self, Self::Gap | Self::Hole | Self::Lost | Self::Expected | Self::Missing)
     }
 }
 
@@ -61,6 +63,8 @@ pub struct Cell {
     pub harm: Option<Count>,
     /// The number on it.
     pub label: Label,
+    /// Its icon, if the file gives it one and there is room.
+    pub face: Option<Face>,
     /// Its subject and its payload, if there is room for them.
     pub content: Vec<Label>,
     /// A note on the message: "stored twice", "delivered 4×".

@@ -1,7 +1,7 @@
 //! A message outside its stream: on its way, or with an app.
 
 use super::geometry::{Label, Point, Rect};
-use crate::Tone;
+use crate::{Face, Tone};
 
 /// The fill style of a chip.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,6 +21,8 @@ pub struct Chip {
     pub rect: Rect,
     /// The message's number and its subject or key.
     pub label: Option<Label>,
+    /// The message's icon.
+    pub face: Option<Face>,
     /// The message's colour.
     pub tone: Tone,
     /// Its fill style.
@@ -31,6 +33,6 @@ impl Chip {
     /// Returns it moved by this much.
     pub fn moved(&self, by: Point) -> Self {
         let label = self.label.as_ref().map(|label| label.moved(by));
-        Self { rect: self.rect.moved(by), label, ..*self }
+        Self { rect: self.rect.moved(by), label, face: self.face.map(|it| it.moved(by)), ..*self }
     }
 }

@@ -40,6 +40,8 @@ pub enum Anchor {
 /// The type style of a label.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TextStyle {
+    /// A short payload on a slide: 20 px, bold.
+    Large,
     /// A cluster's name, or the number of a large token: 13 px, bold.
     Title,
     /// The name of an app, a stream or a consumer: 12 px, semi-bold.
@@ -192,6 +194,7 @@ impl TextStyle {
     /// Returns the type size in pixels, at least 11.
     pub const fn size(self) -> f64 {
         match self {
+            Self::Large => 20.0,
             Self::Title => 13.0,
             Self::Name => 12.0,
             Self::Mono | Self::Strong | Self::Small | Self::SmallMono => 11.0,
@@ -201,7 +204,7 @@ impl TextStyle {
     /// Returns the type weight.
     pub const fn weight(self) -> u16 {
         match self {
-            Self::Title => 650,
+            Self::Large | Self::Title => 650,
             Self::Name | Self::Mono | Self::Strong => 600,
             Self::Small | Self::SmallMono => 450,
         }
@@ -217,7 +220,7 @@ impl TextStyle {
         let ems = match self {
             Self::Mono | Self::SmallMono => text.chars().map(mono_width).sum(),
             Self::Small => text.chars().map(letter_width).sum(),
-            Self::Title | Self::Name | Self::Strong => {
+            Self::Large | Self::Title | Self::Name | Self::Strong => {
                 1.05 * text.chars().map(letter_width).sum::<f64>()
             }
         };

@@ -2,6 +2,7 @@
 
 use super::inspection::InspectorActionKind;
 use windtunnel_engine::world::faults::FaultIcon;
+use windtunnel_lesson::Motif;
 
 /// The command groups that precede the verb in a console line.
 const COMMAND_GROUPS: &[&str] =
@@ -12,6 +13,8 @@ const COMMAND_GROUPS: &[&str] =
 pub enum Icon {
     /// The icon of a fault.
     Fault(FaultIcon),
+    /// An icon that a file has chosen.
+    Motif(Motif),
     /// Back.
     Back,
     /// Play.

@@ -138,8 +138,8 @@ impl MarkState {
             Self::GivenUp => ("reached max deliver", "max deliver", "!", Tone::Fault, Filled),
             Self::Missed => ("missed", "missed", "!", Tone::Fault, Filled),
             Self::RemovedUnacked => ("removed before ack", "unacked", "!", Tone::Deliver, Filled),
-            Self::DoneTwice => ("processed twice", "twice", "!", Tone::Fault, Filled),
-            Self::Repeated => ("repeated", "repeated", "!", Tone::Fault, Filled),
+            Self::DoneTwice => ("processed twice", "twice", "2×", Tone::Fault, Filled),
+            Self::Repeated => ("repeated", "repeated", "2×", Tone::Fault, Filled),
             Self::Skipped => ("skipped", "skipped", "!", Tone::Fault, Filled),
             Self::WrongAck => ("wrong ack", "wrong ack", "!", Tone::Fault, Filled),
         };

@@ -151,7 +151,9 @@ impl Sign {
             Self::AckPending => {
                 timers.any(|timer| timer.kind != TimerKind::Expiry && timer.look == TimerLook::Bar)
             }
-            Self::AckRing => timers.any(|timer| timer.look == TimerLook::Ring),
+            Self::AckRing => {
+                timers.any(|timer| timer.kind != TimerKind::Window && timer.look == TimerLook::Ring)
+            }
             Self::Waiting => has_token_mark(MarkState::Undelivered),
             Self::Missed => has_token_mark(MarkState::Missed),
             Self::Next => lanes().any(|lane| lane.next.is_some() || lane.pointer.is_some()),

@@ -206,14 +206,17 @@ mod tests {
         }
     }
 
-    /// A cell's number is drawn in its tint, on a background that is 12 % of that tint.
+    /// A cell's number is drawn in its tint, on a background that is 10 % of that tint. That lies on a
+    /// stream's frame, which is 75 % of a raised surface.
     #[test]
     fn numbers_on_pale_cells_are_readable() {
         for theme in [Tone::dark, Tone::light] {
             for tint in (0..TINTS).map(Tone::Tint).map(theme) {
                 let channel = |colour: u32, shift: u32| colour >> shift & 0xff;
                 let mixed = |shift| {
-                    (12 * channel(tint, shift) + 88 * channel(theme(Tone::Panel), shift)) / 100
+                    let [raise, panel] =
+                        [Tone::Raise, Tone::Panel].map(|it| channel(theme(it), shift));
+                    (10 * channel(tint, shift) + 90 * (3 * raise + panel) / 4) / 100
                 };
                 let pale = mixed(16) << 16 | mixed(8) << 8 | mixed(0);
                 for text in [tint, theme(Tone::Muted)] {

@@ -9,6 +9,7 @@ use super::card::{Card, ViewSwitch};
 use super::cell::Cell;
 use super::consumer::ConsumerMark;
 use super::geometry::{Label, Pill, Rect};
+use super::scale::{Bar, Scale};
 use super::timer::Timer;
 
 /// A stream: a row of numbered cells, oldest left.
@@ -28,7 +29,13 @@ pub struct StreamRow {
     pub is_offline: bool,
     /// The newest cells that fit; none if its replicas are shown.
     pub cells: Vec<Cell>,
-    /// The width and height of its cells, if they are tokens.
+    /// The size of its messages.
+    pub scale: Scale,
+    /// The messages that have no cell of their own, and the gaps of several removed ones.
+    pub bars: Vec<Bar>,
+    /// The message IDs below its cells.
+    pub ids: Vec<IdMark>,
+    /// The width of its messages at their largest, if the file asks for tokens.
     pub token_side: Option<f64>,
     /// A row for each server of an unfolded region.
     pub replicas: Vec<ReplicaRow>,
@@ -36,10 +43,10 @@ pub struct StreamRow {
     pub level: Option<Rect>,
     /// The state of its mirror or sources, if it has any.
     pub badge: Option<Pill>,
-    /// The ranges of sequences that have no cells: "1–12".
+    /// The words between and below its cells: "older", and the numbers of ticks.
     pub range_labels: Vec<Label>,
-    /// The red plates behind the labels of ranges that have harm.
-    pub harm_ranges: Vec<Rect>,
+    /// The red plate for lost messages whose sequences it has given to others.
+    pub lost_plate: Option<Rect>,
     /// The places of its cells and ranges, from left to right. With replicas, those of the best one.
     pub columns: Vec<Column>,
     /// The statuses of the cells for the streams that copy only some of them: "filtered out".
@@ -90,6 +97,32 @@ pub struct Column {
     pub rect: Rect,
 }
 
+/// The message ID below a cell.
+#[derive(Debug, Clone, PartialEq)]
+pub struct IdMark {
+    /// The sequence of its message.
+    pub seq: u64,
+    /// The box around it and its ring.
+    pub rect: Rect,
+    /// The ID, or "no ID".
+    pub label: Label,
+    /// What the stream knows of it.
+    pub state: IdState,
+}
+
+/// What a stream knows of the ID of a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IdState {
+    /// The message has none.
+    Absent,
+    /// It would recognise a retry. A ring shows the rest of the duplicate window.
+    Remembered,
+    /// It still remembers the ID, and has recognised a retry by it.
+    Recognised,
+    /// The duplicate window has passed.
+    Forgotten,
+}
+
 /// The messages that one server has of a stream. Equal sequences stand in the same column of all rows.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReplicaRow {
@@ -103,10 +136,12 @@ pub struct ReplicaRow {
     pub is_offline: bool,
     /// The newest cells that fit.
     pub cells: Vec<Cell>,
-    /// The words for the sequences that have no cells.
+    /// The messages that have no cell of their own, and the gaps of several removed ones.
+    pub bars: Vec<Bar>,
+    /// The words between and below its cells.
     pub range_labels: Vec<Label>,
-    /// The red plates behind the labels of ranges that have harm.
-    pub harm_ranges: Vec<Rect>,
+    /// The red plate for lost messages whose sequences the stream has given to others.
+    pub lost_plate: Option<Rect>,
     /// A text after the cells, or in their place.
     pub remark: Option<Label>,
 }

@@ -14,6 +14,14 @@ pub enum TimerKind {
     Expiry,
     /// The time that is left for an ack.
     AckWait,
+    /// An ack wait that an in-progress signal has restarted.
+    Refilled,
+    /// The time for which a stream remembers a message ID.
+    Window,
+    /// The time until a publisher gives up waiting for its ack.
+    Timeout,
+    /// The same time, once the ack is later than usual.
+    LateAck,
     /// An ack wait that will expire: the app has crashed, or the message is queued for redelivery.
     Overdue,
     /// The time until a server asks for votes.

@@ -1,4 +1,4 @@
-//! The world on the start page: a small version of the playground *Mirror*, whose publisher runs.
+//! The world on the start page: the mug shop and its mirror, directed like the figure of a chapter.
 
 use std::sync::Arc;
 
@@ -19,10 +19,10 @@ mod tests {
     use crate::{Player, PlayerCommand};
 
     #[test]
-    fn it_has_three_controls_and_an_order_every_second() {
+    fn it_has_two_controls_and_an_order_every_second() {
         let playground = playground().unwrap();
         let controls = playground.playground_controls().unwrap();
-        assert_eq!(controls.all.len(), 3);
+        assert_eq!(controls.all.len(), 2);
         let mut player = Player::for_lesson(playground).unwrap();
         let published =
             |player: &Player| player.world().streams()[0].replicas[0].stream.store().last_seq();

@@ -6,7 +6,8 @@ use windtunnel_model::{AppPill, Icon};
 use super::icons::icon_at;
 use super::shape::{Shape, classes};
 
-/// The width and height of the icons on a card, in pixels.
+/// The width and height of an app's icon, and of that on its button, in pixels.
+const APP_ICON_SIZE: f64 = 20.0;
 const ICON_SIZE: f64 = 16.0;
 
 /// Draws the card of an application. `focusable` makes a shape the part that takes the keyboard focus.
@@ -17,19 +18,21 @@ pub(crate) fn app(app: &AppPill, focusable: impl Fn(Shape) -> Shape) -> Shape {
         ProcState::Paused => "app paused",
         ProcState::Down => "app down",
     };
-    let icon = app.icon_at.map(|at| icon_at("app__icon", app.icon, at, ICON_SIZE));
+    let icon =
+        app.icon_at.map(|at| icon_at("app__icon", app.icon, at, APP_ICON_SIZE.min(rect.h - 8.0)));
     let flags = [
         ("selected", app.selected),
         ("hot", app.highlighted),
         ("leads", app.leads),
         ("idle", app.is_off),
+        ("cut-off", app.is_cut_off),
     ];
     let card = Shape::entity(&app.entity, classes(state, &flags))
         .child(focusable(Shape::rect("app__pill", rect, 10.0)))
         .children(icon)
         .child(Shape::label(&app.name))
         .children(app.activity.iter().chain(&app.words).map(Shape::label))
-        .children(app.chips.iter().map(Shape::chip))
+        .children(app.chips.iter().chain(&app.held).map(Shape::chip))
         .children(app_button(app))
         .children(app.mark.as_ref().map(|mark| Shape::pill("wrong", mark)));
     if app.slides { card.sliding(format!("sliding {}", app.entity.id()), rect.x) } else { card }

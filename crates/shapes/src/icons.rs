@@ -4,10 +4,11 @@
 use icondata_core::IconData;
 use icondata_lu as lucide;
 use windtunnel_engine::world::faults::FaultIcon;
-use windtunnel_model::{Icon, Point, decimal, px};
+use windtunnel_lesson::Motif;
+use windtunnel_model::{Face, Icon, Point, Tone, decimal, px};
 use xmlparser::{Token, Tokenizer};
 
-use super::shape::Shape;
+use super::shape::{Shape, rounded_rect_path};
 
 /// The width and height of Lucide's drawings, in their own units.
 const GRID: f64 = 24.0;
@@ -30,6 +31,20 @@ pub(crate) fn icon_at(class: &'static str, icon: Icon, centre: Point, size: f64)
     Shape::group(class).attr("transform", transform).children(elements(icon))
 }
 
+/// Draws the icon of a message in its colour, or its strip of a picture.
+pub(crate) fn face(face: &Face, tone: Tone) -> Shape {
+    let icon = |class| icon_at(class, Icon::Motif(face.motif), face.centre, face.size);
+    let Some(strip) = face.strip else { return icon("face").attr("stroke", tone.var()) };
+    let [x, y, w, h] = [strip.x, strip.y, strip.w, strip.h].map(px);
+    // A nested drawing cuts off what lies outside it.
+    let window = Shape::new("svg").attr("viewBox", format!("{x} {y} {w} {h}"));
+    let window = window.px_attr("x", strip.x).px_attr("y", strip.y);
+    let ground =
+        Shape::path("strip-ground", rounded_rect_path(strip, 3.0)).attr("fill", tone.var());
+    let window = window.px_attr("width", strip.w).px_attr("height", strip.h);
+    window.child(ground).child(icon("face on-strip"))
+}
+
 /// Returns the paths, circles and other elements of an icon. Lucide does not nest them.
 fn elements(icon: Icon) -> Vec<Shape> {
     let markup = drawing(icon).data;
@@ -48,6 +63,7 @@ fn elements(icon: Icon) -> Vec<Shape> {
 
 fn drawing(icon: Icon) -> &'static IconData {
     match icon {
+        Icon::Motif(motif) => motif_drawing(motif),
         Icon::Back => lucide::LuChevronLeft,
         Icon::Ballot => lucide::LuVote,
         Icon::Beat => lucide::LuActivity,
@@ -93,6 +109,58 @@ fn drawing(icon: Icon) -> &'static IconData {
         Icon::Fault(FaultIcon::LostMail) => lucide::LuMailX,
         Icon::Fault(FaultIcon::Power) => lucide::LuPower,
         Icon::Fault(FaultIcon::Stop) => lucide::LuSquare,
+    }
+}
+
+fn motif_drawing(motif: Motif) -> &'static IconData {
+    match motif {
+        Motif::Mug => lucide::LuCoffee,
+        Motif::Bowl => lucide::LuSoup,
+        Motif::Parcel => lucide::LuPackage,
+        Motif::Gift => lucide::LuGift,
+        Motif::Cart => lucide::LuShoppingCart,
+        Motif::Bag => lucide::LuShoppingBag,
+        Motif::Receipt => lucide::LuReceipt,
+        Motif::Card => lucide::LuCreditCard,
+        Motif::Tag => lucide::LuTag,
+        Motif::Shop => lucide::LuStore,
+        Motif::Warehouse => lucide::LuWarehouse,
+        Motif::Office => lucide::LuBuilding2,
+        Motif::Factory => lucide::LuFactory,
+        Motif::Truck => lucide::LuTruck,
+        Motif::Person => lucide::LuUser,
+        Motif::People => lucide::LuUsers,
+        Motif::Thermometer => lucide::LuThermometer,
+        Motif::Gauge => lucide::LuGauge,
+        Motif::Chip => lucide::LuCpu,
+        Motif::Phone => lucide::LuSmartphone,
+        Motif::Laptop => lucide::LuLaptop,
+        Motif::Camera => lucide::LuCamera,
+        Motif::Bulb => lucide::LuLightbulb,
+        Motif::Car => lucide::LuCar,
+        Motif::Antenna => lucide::LuRadioTower,
+        Motif::Mail => lucide::LuMail,
+        Motif::Chat => lucide::LuMessageSquare,
+        Motif::Bell => lucide::LuBell,
+        Motif::Wrench => lucide::LuWrench,
+        Motif::Cog => lucide::LuSettings,
+        Motif::Printer => lucide::LuPrinter,
+        Motif::Checklist => lucide::LuClipboardList,
+        Motif::Magnifier => lucide::LuSearch,
+        Motif::Chart => lucide::LuChartLine,
+        Motif::Clock => lucide::LuClock,
+        Motif::Robot => lucide::LuBot,
+        Motif::Palette => lucide::LuPalette,
+        Motif::Star => lucide::LuStar,
+        Motif::Flag => lucide::LuFlag,
+        Motif::Lock => lucide::LuLock,
+        Motif::File => lucide::LuFile,
+        Motif::Document => lucide::LuFileText,
+        Motif::Photo => lucide::LuImage,
+        Motif::Film => lucide::LuFilm,
+        Motif::Music => lucide::LuMusic,
+        Motif::Archive => lucide::LuArchive,
+        Motif::Database => lucide::LuDatabase,
     }
 }
 

@@ -37,6 +37,10 @@ fn countdown(running: &Countdown) -> Shape {
     let class = match running.kind {
         TimerKind::Expiry => "countdown expiry",
         TimerKind::AckWait => "countdown ack-wait",
+        TimerKind::Refilled => "countdown ack-wait refilled",
+        TimerKind::Window => "countdown window",
+        TimerKind::Timeout => "countdown timeout",
+        TimerKind::LateAck => "countdown timeout overdue",
         TimerKind::Overdue => "countdown ack-wait overdue",
         TimerKind::Work => "countdown work",
         TimerKind::Election => {
@@ -53,7 +57,7 @@ fn countdown(running: &Countdown) -> Shape {
     };
     let shape =
         Shape::group(class).children(parts).children(running.label.as_ref().map(Shape::label));
-    if look == TimerLook::Bar {
+    if look == TimerLook::Bar || matches!(running.kind, TimerKind::Timeout | TimerKind::LateAck) {
         return shape;
     }
     // A message has a ring in each lane.
@@ -86,23 +90,24 @@ fn pulse(pulse: &Pulse) -> Shape {
 fn packet(packet: &Packet) -> Shape {
     let flags = [("held", packet.held), ("hot", packet.highlighted)];
     let group = Shape::entity(&Entity::Event(packet.sent), classes("packet", &flags));
+    let tone = packet.tone.var();
+    let tag = packet.tag.as_ref().map(|tag| {
+        let plate = Shape::rect("tag", tag.rect, 5.0).attr("stroke", tone.clone());
+        Shape::group("packet__tag").child(plate).child(Shape::label(&tag.label))
+    });
     if let Some(chip) = &packet.chip {
         // One attribute moves it, so the browser need not lay out its text in every frame.
         let Rect { x, y, .. } = chip.rect;
         let shape = Shape::chip(&chip.moved(Point::new(-x, -y)));
-        return group.child(shape.attr("transform", format!("translate({} {})", px(x), px(y))));
+        let shape = shape.attr("transform", format!("translate({} {})", px(x), px(y)));
+        return group.child(shape).children(tag);
     }
-    let tone = packet.tone.var();
     let [x, y] = [packet.at.x, packet.at.y].map(px);
     let size = if packet.highlighted { 7.5 } else { 6.0 };
     let (d, filled) = symbol_path(packet.class.shape(), size);
     let fill = if filled { tone.clone() } else { "none".to_owned() };
     let tail = tail(packet, size * 0.72)
         .map(|d| Shape::path("packet__tail", d).attr("fill", tone.clone()));
-    let tag = packet.tag.as_ref().map(|tag| {
-        let plate = Shape::rect("tag", tag.rect, 5.0).attr("stroke", tone.clone());
-        Shape::group("packet__tag").child(plate).child(Shape::label(&tag.label))
-    });
     // Only shapes with a direction are turned.
     let direction = match packet.class.shape() {
         Symbol::Triangle | Symbol::HollowTriangle => packet.heading,

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use windtunnel_model::{Anchor, Chip, ChipLook, Label, Pill, Point, Rect, decimal, px, rounded};
+use windtunnel_model::{Anchor, Label, Pill, Point, Rect, decimal, px, rounded};
 use windtunnel_query::Entity;
 
 /// The lines of the logo, 24 by 24, each with its class.
@@ -50,21 +50,6 @@ impl Shape {
         Self::group(class).child(plate).child(Self::label(&pill.label))
     }
 
-    /// Creates a chip, with an opaque background that hides the arrow below it.
-    pub(crate) fn chip(chip: &Chip) -> Self {
-        let class = match chip.look {
-            ChipLook::Pale => "chip",
-            ChipLook::Solid => "chip solid",
-            ChipLook::Dashed => "chip dashed",
-        };
-        let corner = 5.0_f64.min(chip.rect.w / 4.5);
-        let plate = Self::rect("chip__plate", chip.rect, corner);
-        Self::group(class)
-            .child(Self::rect("chip__ground", chip.rect, corner))
-            .child(plate.attr("fill", chip.tone.var()).attr("stroke", chip.tone.var()))
-            .children(chip.label.as_ref().map(Self::label))
-    }
-
     /// Creates a path with a class.
     pub fn path(class: &'static str, d: impl Into<Cow<'static, str>>) -> Self {
         Self::new("path").attr("class", class).attr("d", d)
@@ -77,7 +62,7 @@ impl Shape {
         shape
             .px_attr("width", rect.w.max(0.0))
             .px_attr("height", rect.h.max(0.0))
-            .px_attr("rx", corner)
+            .px_attr("rx", corner.max(0.0))
     }
 
     /// Creates a `<circle>`.
@@ -182,6 +167,15 @@ pub fn view_box(view: Rect) -> String {
 pub(crate) fn cross_path(centre: Point, size: f64) -> String {
     let [x, y] = [centre.x, centre.y].map(|it| px(it - size / 2.0));
     format!("M{x} {y}l{size} {size}m0-{size}l-{size} {size}")
+}
+
+/// Returns the path data of a box with round corners.
+pub(crate) fn rounded_rect_path(rect: Rect, corner: f64) -> String {
+    let corner = corner.min(rect.w / 2.0).min(rect.h / 2.0);
+    let [x, y, r] = [rect.x + corner, rect.y, corner].map(px);
+    let [w, h] = [rect.w, rect.h].map(|side| px(side - 2.0 * corner));
+    let arc = format!("a{r} {r} 0 0 1");
+    format!("M{x} {y}h{w}{arc} {r} {r}v{h}{arc}-{r} {r}h-{w}{arc}-{r}-{r}v-{h}{arc} {r}-{r}z")
 }
 
 /// Returns a `class` attribute: `base`, followed by each name in `flags` whose flag is true.

@@ -86,7 +86,7 @@ pub(crate) const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign>
         CellKind::Live | CellKind::Expected => return None,
         CellKind::Unflushed => Sign::Unflushed,
         CellKind::Retained => Sign::Retained,
-        CellKind::Gap => Sign::Removed,
+        CellKind::Gap | CellKind::Hole => Sign::Removed,
         CellKind::Appended => Sign::Appended,
         CellKind::Missing => Sign::Missing,
         CellKind::Lost => Sign::LostMessage,

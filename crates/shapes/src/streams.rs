@@ -1,12 +1,17 @@
 //! Streams on the stage: stream rows and cards with their messages.
 
 use windtunnel_model::{
-    Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, Tone, ViewSwitch, px,
+    Bar, Card, Cell, CellKind, Pill, Point, Rect, ReplicaRow, Sign, StreamRow, Tone, ViewSwitch, px,
 };
 use windtunnel_query::Entity;
 
+use super::icons::face;
 use super::shape::{Shape, classes, cross_path};
 use super::signs::{COPY_STATE, cell_sign, label_with_terms};
+use super::tokens::id_mark;
+
+/// The width below which a cell is a tick, and has no room for a sign.
+const MIN_WIDTH_FOR_SIGNS: f64 = 12.0;
 
 /// Draws a stream. `drop_target` is the id of the object store over which files are dragged, or empty.
 pub(crate) fn stream_row(
@@ -15,14 +20,12 @@ pub(crate) fn stream_row(
     focusable: impl Fn(Shape) -> Shape,
 ) -> Shape {
     let is_drop_target = stream_row.drop_hint.is_some() && stream_row.entity.id() == drop_target;
-    let has_tokens = stream_row.token_side.is_some();
+    let has_tokens = stream_row.scale.has_tokens();
     let flags = [
         ("selected", stream_row.selected),
         ("hot", stream_row.highlighted),
         ("over", is_drop_target),
         ("slim", stream_row.is_collapsed()),
-        ("with-lanes", !stream_row.lane_places.is_empty()),
-        ("with-tokens", has_tokens),
         ("in-rows", !stream_row.replicas.is_empty()),
     ];
     let frame =
@@ -35,8 +38,7 @@ pub(crate) fn stream_row(
     if stream_row.stream_name() != stream_row.name.text {
         group = group.title(stream_row.stream_name());
     }
-    let is_first_ruled = stream_row.replicas.is_empty() && !has_tokens;
-    let ruled_lanes = stream_row.lane_places.iter().skip(usize::from(!is_first_ruled));
+    let ruled_lanes = stream_row.lane_places.iter().skip(1);
     group
         .child(focusable(frame))
         .children(stream_row.replicas.iter().map(|row| replica(row, has_tokens)))
@@ -46,7 +48,9 @@ pub(crate) fn stream_row(
         .children(stream_row.kind.iter().map(label_with_terms))
         .children(ruled_lanes.map(lane_rule))
         .children(stream_row.statuses.iter().chain(&stream_row.lane_notes).map(Shape::label))
-        .children(stream_row.harm_ranges.iter().map(harm_range))
+        .children(stream_row.lost_plate.iter().map(harm_range))
+        .child(bars(&stream_row.bars, stream_row.is_offline))
+        .child(Shape::group("ids").key("ids").children(stream_row.ids.iter().map(id_mark)))
         .children(stream_row.range_labels.iter().map(Shape::label))
         .children(stream_row.badge.as_ref().map(badge))
         .children(cells(&stream_row.cells, has_tokens, |it| stream_row.is_unreachable(it)))
@@ -76,7 +80,8 @@ fn replica(row: &ReplicaRow, has_tokens: bool) -> Shape {
     Shape::new("g")
         .attr("class", classes("replica", &[("absent", !row.exists)]))
         .child(Shape::rect("replica__box", row.rect, corner_radius(row.rect) + 3.0))
-        .children(row.harm_ranges.iter().map(harm_range))
+        .children(row.lost_plate.iter().map(harm_range))
+        .child(bars(&row.bars, row.is_offline))
         .children(row.range_labels.iter().chain(&row.remark).map(Shape::label))
         .child(Shape::new("g").children(cells(&row.cells, has_tokens, |it| row.is_unreachable(it))))
 }
@@ -109,8 +114,25 @@ fn cells(all: &[Cell], are_tokens: bool, is_unreachable: impl Fn(&Cell) -> bool)
     vec![Shape::group("tokens").key("tokens").children(tokens)]
 }
 
-fn cell(cell: &Cell, unreachable: bool) -> Shape {
-    let kind = match cell.kind {
+/// Draws the bars of a row, which look like its cells.
+fn bars(all: &[Bar], is_offline: bool) -> Shape {
+    let bar = |bar: &Bar| {
+        let flags = [
+            ("unreachable", is_offline && bar.kind.is_held()),
+            ("gone", bar.is_gone_by_harm()),
+            ("harmed", bar.harm.is_some() && !bar.is_gone_by_harm()),
+        ];
+        let plate = Shape::rect("cell__plate", bar.rect, corner_radius(bar.rect));
+        Shape::new("g")
+            .attr("class", classes(cell_class(bar.kind), &flags))
+            .child(plate.attr("fill", bar.tone.var()).attr("stroke", bar.tone.var()))
+            .children(bar.label.as_ref().map(Shape::label))
+    };
+    Shape::group("bars").children(all.iter().map(bar))
+}
+
+const fn cell_class(kind: CellKind) -> &'static str {
+    match kind {
         CellKind::Live => "cell live",
         CellKind::Unflushed => "cell live unflushed",
         CellKind::Retained => "cell live kept",
@@ -123,20 +145,27 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         CellKind::Current => "cell live lit",
         CellKind::Old => "cell old",
         CellKind::Orphan => "cell orphan",
+        CellKind::Hole => "cell hole",
         CellKind::Damaged => "cell live damaged",
-    };
+    }
+}
+
+fn cell(cell: &Cell, unreachable: bool) -> Shape {
+    let is_tick = cell.rect.w < MIN_WIDTH_FOR_SIGNS;
     let is_gone = cell.is_gone_by_harm();
     let flags = [
         ("selected", cell.selected),
         ("unreachable", unreachable),
         ("lit", cell.is_lit),
+        ("tick", is_tick),
+        ("strip-of-picture", cell.face.is_some_and(|it| it.strip.is_some())),
         ("gone", is_gone),
         ("harmed", cell.harm.is_some() && !is_gone),
     ];
     let tone = cell.tone.var();
     let plate = Shape::rect("cell__plate", cell.rect, corner_radius(cell.rect));
     // A message that its origin has removed has a corner cut off.
-    let cut_corner = (cell.kind == CellKind::Retained).then(|| {
+    let cut_corner = (cell.kind == CellKind::Retained && !is_tick).then(|| {
         let x = cell.rect.right() + 0.8;
         let y = cell.rect.y - 0.8;
         Shape::path("cell__corner", format!("M{} {}h8v8z", px(x - 8.0), px(y)))
@@ -149,23 +178,27 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         let [x, y, h] = [x, y, h].map(px);
         Shape::path("cell__crack", format!("M{x} {y}l-3.5 {h}h3.5l-3.5 {h}h3.5l-3.5 {h}"))
     });
-    let ring = (cell.kind == CellKind::Unflushed).then(|| {
+    let ring = (cell.kind == CellKind::Unflushed && !is_tick).then(|| {
         // The number fills a token, so the ring is on its edge.
-        let is_token = cell.rect.w <= cell.rect.h + 0.1 && cell.rect.h < 24.0;
+        let is_token = cell.rect.w <= cell.rect.h + 0.1;
         let inset = if is_token { 0.0 } else { (cell.rect.h / 8.0).min(6.0) };
         let at = Point::new(cell.rect.right() - 6.0, cell.rect.y + inset);
         Shape::circle(at, 2.4).attr("class", "cell__ring")
     });
-    Shape::entity(&cell.entity, classes(kind, &flags))
+    let cross = (cell.kind == CellKind::Hole)
+        .then(|| Shape::path("token-mark__cross", cross_path(cell.rect.centre(), 8.0)));
+    Shape::entity(&cell.entity, classes(cell_class(cell.kind), &flags))
         .sign(cell_sign(cell, unreachable))
         .title(&cell.a11y)
         .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
+        .children(cell.face.as_ref().map(|it| face(it, cell.tone)))
+        .children(cross)
         .children(cut_corner)
         .children(crack)
         .children(ring)
         .child(Shape::label(&cell.label))
         .children(cell.content.iter().chain(&cell.note).map(Shape::label))
-        .children(cell.differs.then(|| divergence_sign(cell.rect)))
+        .children((cell.differs && !is_tick).then(|| divergence_sign(cell.rect)))
 }
 
 /// Returns the radius of the corners of a cell or frame.

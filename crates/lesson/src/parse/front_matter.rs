@@ -1,9 +1,11 @@
 //! Parses the front matter: a lesson's title, and the world it begins in.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use crate::draw::DrawOptions;
 use crate::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
+use crate::looks::Looks;
 use crate::model::Lesson;
 use crate::playground;
 use windtunnel_console::parse_bytes;
@@ -27,8 +29,8 @@ struct Setting<'a> {
 const MAX_APP_LATENCY: Span = Span::millis(900);
 
 const KEYS: &[&str] = &[
-    "title", "summary", "takeaway", "docs", "lessons", "minutes", "draw", "seed", "topology",
-    "links", "latency", "apps", "setup", "lang",
+    "title", "summary", "takeaway", "docs", "lessons", "minutes", "draw", "look", "seed",
+    "topology", "links", "latency", "apps", "setup", "lang",
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.
@@ -36,10 +38,13 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     let entries = parse_settings(lines)?;
     let find = |key: &str| entries.iter().find(|entry| entry.key == key);
     let text = |key: &str| require(&entries, key)?.text();
-    let draw = match find("draw") {
+    let mut draw = match find("draw") {
         Some(entry) => DrawOptions::parse(&entry.text()?).at_line(entry.line)?,
         None => DrawOptions::default(),
     };
+    if let Some(entry) = find("look") {
+        draw.looks = Arc::new(parse_looks(entry)?);
+    }
     let topology = parse_topology(&entries, is_playground)?;
     let mut setup = Vec::new();
     for (line_number, line) in find("setup").map_or(&[][..], |entry| &entry.below) {
@@ -70,6 +75,22 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         steps: Vec::new(),
         what_ifs: Vec::new(),
     })
+}
+
+/// Parses `app shop: shop` or `subject orders.>: mug blue`, a line for each look.
+fn parse_looks(entry: &Setting<'_>) -> ParseResult<Looks> {
+    if entry.below.is_empty() || !entry.value.is_empty() {
+        bail!(
+            entry.line,
+            "below look, write an indented line for each thing: subject orders.>: mug"
+        );
+    }
+    let mut looks = Looks::default();
+    for &(line_number, line) in &entry.below {
+        let (target, words) = parse_key_value(line_number, line)?;
+        looks.add(target, words).at_line(line_number)?;
+    }
+    Ok(looks)
 }
 
 /// Parses the keys that describe the world in which a lesson begins.

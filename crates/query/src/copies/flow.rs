@@ -318,14 +318,20 @@ impl<'a> Flow<'a> {
 
     /// Describes the state with the lag, in texts of several lengths, the longest first.
     pub fn lag(&self) -> Vec<String> {
-        let behind = self.behind();
-        if let Some(retry) = self.retry {
-            return lag_while_waiting(retry, behind);
+        match self.retry {
+            Some(retry) => lag_while_waiting(retry, self.behind()),
+            None => lag(self.state, self.behind()),
         }
-        let mut texts = lag(self.state, behind);
+    }
+
+    /// Returns the same texts, after some with the lag that the stream reports, if that is too small.
+    pub fn lag_with_reported(&self) -> Vec<String> {
+        let behind = self.behind();
+        let mut texts = self.lag();
         // Without contact, the true lag is known only to the simulator. A client would be told another.
         let reported = self.view.map_or(behind, |view| view.sourcing.lag());
-        if matches!(self.state, FlowState::Stalled | FlowState::Unreachable) && reported < behind {
+        let lacks_contact = matches!(self.state, FlowState::Stalled | FlowState::Unreachable);
+        if lacks_contact && self.retry.is_none() && reported < behind {
             let both = format!("{} behind, but reports {}", grouped(behind), grouped(reported));
             texts.splice(..0, [format!("{} · {both}", self.state.word()), both]);
         }

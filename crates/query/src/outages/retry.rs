@@ -85,7 +85,7 @@ impl Retry {
         match self {
             Self::Connecting => vec!["connecting".to_owned()],
             Self::AwaitsContact => vec!["waiting for contact".to_owned(), "waiting".to_owned()],
-            Self::In(left) => vec![format!("retry in {}", time_left(left)), time_left(left)],
+            Self::In(left) => vec![format!("retry in {}", time_left(left)), "waiting".to_owned()],
         }
     }
 }

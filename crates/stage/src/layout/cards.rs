@@ -20,7 +20,7 @@ pub(super) const CARD_GAP: f64 = 10.0;
 /// The minimum width of a card with a readable line of text.
 pub(super) const MIN_CARD_WIDTH: f64 = 92.0;
 /// The width of a card with one line of text in a figure.
-const PLAIN_CARD_WIDTH: f64 = 150.0;
+const PLAIN_CARD_WIDTH: f64 = 160.0;
 /// The width of a task's sequence beside the app's name.
 const TASK_WIDTH: f64 = 32.0;
 /// The width of the count of the apps without a card.
@@ -172,7 +172,7 @@ pub(super) fn min_card_width(app: &AppSlot) -> f64 {
 /// Returns the size that a card has if there is room.
 pub(super) fn preferred_size(app: &AppSlot, cards: CardSize) -> Rect {
     let (w, h) = match app.body {
-        CardBody::Tasks if app.has_tokens => (150.0, TWO_LINE_CARD_HEIGHT),
+        CardBody::Tasks if app.has_tokens => (176.0, TWO_LINE_CARD_HEIGHT),
         // A console has only a short text.
         CardBody::Text if app.side == AppSide::Any => (96.0, TWO_LINE_CARD_HEIGHT),
         CardBody::Text => (200.0, TWO_LINE_CARD_HEIGHT),

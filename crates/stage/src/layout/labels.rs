@@ -108,7 +108,7 @@ pub(crate) fn chip(at: Point, text: &str, tone: Tone, look: ChipLook, height: f6
     let w = style.width(text) + height / 2.0;
     let rect = Rect::new(at.x - w / 2.0, at.y - height / 2.0, w, height);
     let label = in_row(text.to_owned(), rect, at.x, style, Tone::Text).anchored(Anchor::Middle);
-    Chip { rect, label: Some(label), tone, look }
+    Chip { rect, label: Some(label), face: None, tone, look }
 }
 
 /// Picks the `places` most urgent items. Each keeps its original index if that is below `places`, and the

@@ -43,7 +43,7 @@ pub(crate) use lane_slots::{LaneSlot, Urgency};
 pub use lanes::{LanePlace, LanePlaces};
 pub(crate) use ranks::CopyEdge;
 pub use slots::{AppSide, Framing, Slots, Unfolding};
-pub(crate) use slots::{CardBody, Row, StreamNeeds};
+pub(crate) use slots::{CardBody, Row, RowScale, StreamNeeds};
 pub use streams::StreamRowPlace;
 pub(crate) use streams::{
     KEYS_HEADING_HEIGHT, KEYS_PAD, MAX_TOKEN_PITCH, STATUS_ROW_HEIGHT, cells_height,

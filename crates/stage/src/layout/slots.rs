@@ -10,7 +10,9 @@ use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_engine::world::{ClusterId, Topology};
 use windtunnel_lesson::DrawOptions;
+use windtunnel_model::Scale;
 use windtunnel_model::tints::Tints;
+use windtunnel_query::Entity;
 use windtunnel_query::apps::app_streams::Reading;
 
 use super::form::MAX_KEY_ROWS;
@@ -135,6 +137,10 @@ pub(crate) struct StreamSlot {
     pub(super) needs: StreamNeeds,
     /// True if its messages are tokens.
     pub(crate) has_tokens: bool,
+    /// True if it has a line for the message IDs that it remembers.
+    pub(crate) has_ids: bool,
+    /// True if it is a store whose objects may be pictures.
+    pub(crate) has_pictures: bool,
     /// True if each new token lands at the right end of its row.
     pub(crate) lands_at_right: bool,
     /// The time of its creation.
@@ -157,6 +163,13 @@ pub(crate) struct Row {
     /// The length of the trace when the key or object was first seen. None if it was seen only on another
     /// branch.
     since: Option<u64>,
+}
+
+/// The scale of a row, and the width at which it had it.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) struct RowScale {
+    pub(crate) scale: Scale,
+    pub(crate) width: f64,
 }
 
 /// The places of a cluster. Its streams and apps are in the order of their first appearance.
@@ -198,6 +211,8 @@ pub struct Slots {
     /// True if a region copied from one to which it has no link, when the ranks were last fixed.
     pub(super) has_relayed_copy: bool,
     pub(crate) tints: Tints,
+    /// The scales that the rows had in the last picture, by their streams.
+    pub(crate) scales: BTreeMap<Entity, RowScale>,
     /// The x of the card of each worker that follows its message.
     pub(crate) follower_xs: BTreeMap<ProcId, f64>,
     pub(super) last_layout: Option<Box<super::LastLayout>>,
@@ -340,6 +355,11 @@ impl Slots {
         {
             cluster.in_rows = Some(Arc::clone(first));
         }
+    }
+
+    /// Returns whether a cluster has never been folded or unfolded.
+    pub(crate) fn is_untouched(&self, cluster: ClusterId) -> bool {
+        self.clusters.get(cluster.0).is_some_and(|cluster| cluster.folded.is_none())
     }
 
     /// Folds or unfolds a cluster, whatever room there is.

@@ -15,10 +15,14 @@ pub(crate) const STATUS_ROW_HEIGHT: f64 = 19.0;
 pub(crate) const KEYS_HEADING_HEIGHT: f64 = 19.0;
 /// The space above the first row of keys and below the last.
 pub(crate) const KEYS_PAD: f64 = 3.0;
-/// The height of a row of tokens, with their margins.
-const TOKENS_HEIGHT: f64 = 36.0;
+/// The least height of a row of tokens, with their margins.
+const MIN_TOKENS_HEIGHT: f64 = 36.0;
+/// The height of a row with the strips of pictures, if there is room.
+const PICTURES_HEIGHT: f64 = 88.0;
+/// The height of the line with the message IDs.
+const IDS_HEIGHT: f64 = 28.0;
 /// The distance between two tokens, if there is room.
-pub(crate) const MAX_TOKEN_PITCH: f64 = 25.0;
+pub(crate) const MAX_TOKEN_PITCH: f64 = 44.0;
 /// The number of keys that a bucket is expected to have.
 pub(super) const USUAL_KEYS: usize = 3;
 /// The height of a stream that is collapsed to a line.
@@ -47,6 +51,8 @@ pub struct StreamRowPlace {
     pub has_switch: bool,
     /// The number of rows below the cells that show their status.
     pub status_rows: usize,
+    /// True if a line with the message IDs follows those rows.
+    pub has_ids: bool,
     /// The number of rows for keys or objects.
     pub key_rows: usize,
     /// The height of a row for a key or object.
@@ -86,7 +92,9 @@ impl StreamRowPlace {
             }
         } else {
             place.status_rows = stream.needs.statuses.min(form.status_rows);
-            place.cells_height + place.status_rows as f64 * STATUS_ROW_HEIGHT
+            place.has_ids = stream.has_ids;
+            let ids = if stream.has_ids { IDS_HEIGHT } else { 0.0 };
+            place.cells_height + place.status_rows as f64 * STATUS_ROW_HEIGHT + ids
         };
         Self { rect: Rect::new(corner.x, corner.y + TITLE_HEIGHT, width, height), ..place }
     }
@@ -114,6 +122,12 @@ impl StreamRowPlace {
             cells_height: LINE_HEIGHT,
             ..Self::default()
         }
+    }
+
+    /// Returns the line for the message IDs, if it has one.
+    pub(crate) fn ids_line(&self) -> Option<Rect> {
+        let y = self.rect.y + self.cells_height + self.status_rows as f64 * STATUS_ROW_HEIGHT;
+        self.has_ids.then_some(Rect { y, h: IDS_HEIGHT - 2.0, ..self.rect })
     }
 
     /// Returns whether its name stands inside its frame, above the names of its lanes.
@@ -159,7 +173,14 @@ pub(super) fn with_keys_alone(stream: &StreamSlot, form: &Form) -> Form {
 
 /// Returns the height of a stream's row of cells or tokens.
 pub(super) const fn row_height(stream: &StreamSlot, form: &Form) -> f64 {
-    if stream.has_tokens { TOKENS_HEIGHT } else { cells_height(form.cell_lines) }
+    let usual = cells_height(form.cell_lines);
+    if stream.has_pictures && form.cell_lines > 2 {
+        PICTURES_HEIGHT
+    } else if stream.has_tokens {
+        usual.max(MIN_TOKENS_HEIGHT)
+    } else {
+        usual
+    }
 }
 
 /// Returns the number of rows that a bucket or store has for its keys or objects.

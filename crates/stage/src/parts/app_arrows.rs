@@ -111,6 +111,7 @@ pub(super) fn draw(
                     || lacks_consumer
                     || (writes && has_failed_to_write(cx, app.process, stream))
                     || card.state != ProcState::Up
+                    || card.is_cut_off
                     || is_cut_off(cx, app.process),
             }));
         }

@@ -9,9 +9,10 @@ use windtunnel_engine::client::{Activity, Client, Task};
 use windtunnel_engine::kernel::{ProcState, Time};
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
+use windtunnel_lesson::LookOf;
 use windtunnel_model::{
-    Anchor, AppPill, Chip, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
-    Tone,
+    Anchor, AppPill, Chip, ChipLook, Label, Picture, Point, Rect, TextStyle, Timer, TimerKind,
+    TimerLook, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::apps::holding::{Holding, ObjectTransfer, TransferProgress};
@@ -21,11 +22,11 @@ use windtunnel_text::{count, escaped, grouped};
 
 use super::app_record::add_finished_tasks;
 use super::app_words::brief_states;
-use super::cell_row::range_text;
 use super::chunk_bar::runs;
 use super::context::StageContext;
+use super::pieces::range_text;
 use super::places::AppPlace;
-use super::{plain, token_workers};
+use super::{pictures, plain, token_workers};
 use crate::layout::labels::{centred, chip, fit};
 use crate::layout::{TWO_LINE_CARD_HEIGHT, VALUE_LINE_HEIGHT};
 
@@ -35,6 +36,8 @@ pub(super) const LOW_CARD_TASK_WIDTH: f64 = 38.0;
 const PAD: f64 = 10.0;
 /// The distance from a card's top to its body.
 const BODY_TOP: f64 = 28.0;
+/// The space above and below the picture of an object.
+const PICTURE_MARGIN: f64 = 7.0;
 /// The space between two tasks.
 const CHIP_GAP: f64 = 4.0;
 /// The width that is reserved for the remaining time and the word "left".
@@ -105,7 +108,7 @@ fn add_values(
     let shown = if values.len() > lines { lines - 1 } else { lines };
     for (n, (key, value)) in values.iter().take(shown).enumerate() {
         let text = format!("{key} = {}", escaped(value.as_bytes(), 60));
-        let tone = if is_solid(cx, key, value) { cx.tints.borrow().get(key) } else { Tone::Text };
+        let tone = if is_solid(cx, key, value) { cx.key_paint(key).tone } else { Tone::Text };
         card.words.push(body_line(card, &text, y(n), TextStyle::SmallMono, tone));
     }
     if values.len() > shown {
@@ -245,7 +248,7 @@ fn add_chips(
             return;
         }
         let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
-        let (tone, _) = cx.tint(&stream, Some(task.seq), &task.subject, &[]);
+        let tone = cx.paint(&stream, Some(task.seq), &task.subject, &[]).tone;
         let message =
             Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };
         // A crashed worker no longer has its tasks.
@@ -304,29 +307,40 @@ fn add_transfer(cx: StageContext<'_>, transfer: &ObjectTransfer, card: &mut AppP
         card.activity = Some(Label { text: fit(&text, activity.style, room), tone, ..activity });
         return;
     }
+    let tint = match transfer.nuid.as_str() {
+        "" => Tone::Edge,
+        nuid => cx.upload_tone(nuid),
+    };
+    let lacking =
+        if *progress == TransferProgress::DigestDiffers { Tone::Fault } else { Tone::Edge };
+    let motif = cx.draw.looks.find(LookOf::Object, name).motif;
+    if let Some(picture) = motif.and_then(|motif| Picture::new(motif, transfer.chunks.len())) {
+        let h = card.rect.h - 2.0 * PICTURE_MARGIN;
+        let w = Picture::width(h);
+        let place = Rect::new(card.rect.right() - PAD - w, card.rect.y + PICTURE_MARGIN, w, h);
+        card.chips = pictures::joined(picture, &transfer.chunks, place, tint, lacking);
+        let line = |text: &str, y: f64, tone: Tone| {
+            let text = fit(text, activity.style, place.x - card.rect.x - PAD - CHIP_GAP);
+            Label::new(text, Point::new(card.rect.x + PAD, card.rect.y + y), activity.style, tone)
+        };
+        card.words.push(line(&format!("{verb} {name}"), BODY_TOP + 14.0, Tone::Muted));
+        card.activity = Some(line(&brief, card.rect.h - 12.0, tone));
+        return;
+    }
     add_summary([format!("{verb} {name}"), verb.to_owned()], card);
     // If the whole status does not fit, only its first clause is shown.
     let fits = activity.style.width(&status) <= card.rect.w - 2.0 * PAD;
     let shown = if fits { &status } else { &brief };
     card.activity = Some(body_line(card, shown, card.rect.h - 10.0, activity.style, tone));
-    let tint = match transfer.nuid.as_str() {
-        "" => cx.tints.borrow().get(""),
-        nuid => cx.tints.borrow_mut().assign(nuid),
-    };
     let bar = Rect::new(card.rect.x + PAD, card.rect.y + BODY_TOP, card.rect.w - 2.0 * PAD, 18.0);
     for run in runs(&transfer.chunks, bar, bar.w / 3.0) {
-        let (tone, look) = if run.is_there {
-            (tint, ChipLook::Pale)
-        } else if matches!(progress, TransferProgress::DigestDiffers) {
-            (Tone::Fault, ChipLook::Dashed)
-        } else {
-            (Tone::Edge, ChipLook::Dashed)
-        };
+        let (tone, look) =
+            if run.is_there { (tint, ChipLook::Pale) } else { (lacking, ChipLook::Dashed) };
         let numbers = range_text(&(run.chunks.start as u64 + 1..=run.chunks.end as u64));
         let style = TextStyle::Small;
         let fits = |text: &String| style.width(text) + 6.0 <= run.rect.w;
         let text = [format!("chunk {numbers}"), numbers].into_iter().find(fits);
         let label = text.map(|text| centred(text, run.rect, style, Tone::Muted));
-        card.chips.push(Chip { rect: run.rect, label, tone, look });
+        card.chips.push(Chip { rect: run.rect, label, face: None, tone, look });
     }
 }

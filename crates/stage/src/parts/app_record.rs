@@ -101,7 +101,7 @@ pub(super) fn add_finished_tasks(
             let subject = tracked
                 .and_then(|it| it.placement(&task.stream, task.id))
                 .map_or("", |it| &it.subject);
-            (cx.tint(&task.stream, Some(task.id.seq), subject, &[]).0, ChipLook::Pale)
+            (cx.paint(&task.stream, Some(task.id.seq), subject, &[]).tone, ChipLook::Pale)
         };
         let at = Point::new(0.0, beside.at.y - 4.0);
         let chip = chip(at, &format!("#{}", task.id.seq), tone, look, CHIP_HEIGHT);

@@ -4,8 +4,9 @@ use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::{EventKind, ProcState};
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
+use windtunnel_lesson::LookOf;
 use windtunnel_model::{
-    AppButton, AppCount, AppPill, Label, Pill, Point, Rect, Stage, TextStyle, Tone,
+    AppButton, AppCount, AppPill, Icon, Label, Pill, Point, Rect, Stage, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::apps::activity;
@@ -18,12 +19,18 @@ use super::app_words::{activity_line, icon, is_idle, received, role, tone};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
-use super::{app_body, app_record, plain};
+use super::server_roles::is_cut_off;
+use super::{app_body, app_record, awaited_ack, plain};
 use crate::layout::labels::{LabelPlacer, fit, pick_most_urgent, plate};
 use crate::layout::{LOW_CARD_HEIGHT, TWO_LINE_CARD_HEIGHT};
 
 /// The width and height of the button.
 const BUTTON_SIZE: f64 = 26.0;
+/// The width that an icon takes before the name.
+const ICON_WIDTH: f64 = 33.0;
+/// The least width of a card with an icon: in a figure whose file has chosen it, and elsewhere.
+const MIN_WIDTH_FOR_MOTIF: f64 = 104.0;
+const MIN_WIDTH_FOR_ICON: f64 = 160.0;
 
 /// Adds all apps to the stage, and the counts of those without a card.
 pub(super) fn draw(
@@ -107,8 +114,16 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     };
     // The icon is left out if the name would have to be shortened for it.
     let name = world.short_name(process);
-    let has_icon = TextStyle::Name.width(name) <= right - rect.x - 32.0 && rect.w >= 160.0;
-    let left = rect.x + if has_icon { 32.0 } else { 9.0 };
+    let motif = cx.draw.looks.find(LookOf::App, name).motif;
+    let for_task = if is_worker && !is_low { app_body::LOW_CARD_TASK_WIDTH - 8.0 } else { 0.0 };
+    let has_icon = TextStyle::Name.width(name) <= right - rect.x - ICON_WIDTH - for_task
+        && rect.w
+            >= if motif.is_some() && cx.is_figure {
+                MIN_WIDTH_FOR_MOTIF
+            } else {
+                MIN_WIDTH_FOR_ICON
+            };
+    let left = rect.x + if has_icon { ICON_WIDTH } else { 9.0 };
     let label = |text: &str, y: f64, style: TextStyle, tone: Tone| {
         Label::new(fit(text, style, right - left), Point::new(left, rect.y + y), style, tone)
     };
@@ -121,25 +136,31 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let is_fault_told =
         has_crashed && !is_low && faults::describe_faults(cx.names, cx.faults, process).len() == 1;
     let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
-    let icon_y = rect.y + if has_body { 15.0 } else { rect.h / 2.0 };
+    let icon_y = rect.y + if has_body { 16.0 } else { rect.h / 2.0 };
     let fault = if is_fault_told { None } else { mark(cx.names, cx.faults, process, rect.w) };
+    let fault =
+        fault.or_else(|| awaited_ack::is_lost(world, process).then(|| "ack lost".to_owned()));
     let mut pill = AppPill {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.process(process),
         entity,
         process,
         rect,
-        icon: icon(cx.names, process, client, leads),
-        icon_at: has_icon.then(|| Point::new(rect.x + 17.0, icon_y)),
+        icon: motif
+            .filter(|_| !leads)
+            .map_or_else(|| icon(cx.names, process, client, leads), Icon::Motif),
+        icon_at: has_icon.then(|| Point::new(rect.x + 18.0, icon_y)),
         leads,
         name: label(name, name_y, TextStyle::Name, Tone::Text),
         activity: (!is_low).then(|| label(&activity_text, 34.0, TextStyle::Small, tone)),
         words: Vec::new(),
         chips: Vec::new(),
+        held: None,
         timer: None,
         slides: cx.followers.iter().any(|it| it.process == process),
         state,
         is_off: client.is_some_and(activity::is_off),
+        is_cut_off: cut_off_words(cx, place).is_some(),
         connected_to: world.connected_to(process),
         button,
         mark: fault.map(|text| fault_plate(rect, others, &text)),
@@ -152,7 +173,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         let name = pill.name.rect();
         pill.chips.retain(|chip| !chip.rect.overlaps(&name));
     }
-    let hides_status = plain::hides_status(cx, place);
+    let hides_status = plain::hides_status(cx, place) && !pill.is_cut_off;
     if hides_status && let Some(activity) = &mut pill.activity {
         activity.text.clear();
     }
@@ -165,6 +186,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         move_fault_inside(&mut pill);
     }
     placer.take_pills(&pill.mark);
+    awaited_ack::add(cx, placer, place, &mut pill);
     let spoken_activity = client.and_then(activity::describe).unwrap_or(activity_text);
     pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
     pill
@@ -186,6 +208,9 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
     let process = place.process;
     let client = world.client(process);
     let tone = client.map_or(Tone::Muted, tone);
+    if let Some(words) = cut_off_words(cx, place).filter(|_| tone != Tone::Fault) {
+        return (words, Tone::Deliver);
+    }
     // A subject or an earlier result would make an app in a dead region look healthy.
     let looks_healthy =
         tone == Tone::Ack || (tone == Tone::Muted && client.is_some_and(|it| it.app().is_none()));
@@ -201,6 +226,18 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
         }
         None => (activity_line(cx.names, process, width), tone),
     }
+}
+
+/// Returns the words for a running app whose server cannot reach a majority of its cluster, or that cannot
+/// reach its server.
+fn cut_off_words(cx: StageContext<'_>, place: &AppPlace) -> Option<String> {
+    let world = cx.world();
+    let server = world.connected_to(place.process).filter(|_| world.is_up(place.process))?;
+    let name = world.short_name(server);
+    if world.is_cut_off(place.process, server) {
+        return Some(format!("cut off from {name}"));
+    }
+    is_cut_off(world, world.cluster_of(server)?, server).then(|| format!("{name} is cut off"))
 }
 
 /// Returns whether an app sent its last request over an earlier connection. That ack would pass for the

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{
-    Anchor, Card, CardRow, Cell, CellKind, Label, Point, Rect, StreamRow, TextStyle, Tone,
+    Anchor, Card, CardRow, Cell, CellKind, Label, Point, Rect, Scale, StreamRow, TextStyle, Tone,
     ViewSwitch,
 };
 use windtunnel_text::count;
@@ -32,7 +32,7 @@ const MIN_ALIGNED_WIDTH: f64 = 470.0;
 /// semicolon.
 pub(super) fn fill<'a>(
     cx: StageContext<'a>,
-    sequences: &Sequences<'a>,
+    sequences: &'a Sequences<'a>,
     kind: BucketKind<'_>,
     contents: &Contents,
     place: &StreamRowPlace,
@@ -59,7 +59,7 @@ pub(super) fn fill<'a>(
     let has_strip = has_stream && place.replicas.is_empty();
     let is_aligned =
         has_strip && rect.w >= MIN_ALIGNED_WIDTH && matches!(kind, BucketKind::Bucket(_));
-    let mut strip = CellRow { inlet_x: rect.centre().x, ..CellRow::default() };
+    let mut strip = CellRow::empty(rect.centre().x);
     if has_strip {
         let left = if is_aligned { keys.revisions() } else { rect.x };
         let area = Rect::new(left, rect.y, rect.right() - left, place.cells_height);
@@ -69,6 +69,7 @@ pub(super) fn fill<'a>(
     } else if has_stream {
         replica_rows::add(cx, sequences, place, 0.0, stream_row);
         strip.inlet_x = stream_row.inlet_x;
+        strip.scale = stream_row.scale;
     }
     let of_replicas = stream_row.replicas.iter_mut().flat_map(|row| &mut row.cells);
     mark_orphans(contents, strip.cells.iter_mut().chain(of_replicas));
@@ -86,7 +87,7 @@ pub(super) fn fill<'a>(
             }
             Some(entry) if is_slim => object_rows::in_two_lines(cx, owner, entry, row(n)),
             Some(Entry::Key { key, too_late }) => {
-                let above = is_aligned.then_some(&strip);
+                let above = (is_aligned && strip.scale == Scale::Cards).then_some(&strip);
                 stream_row.timers.extend(keys.expiry(sequences, key, row(n)));
                 keys.draw(cx, owner, key, too_late, row(n), above)
             }

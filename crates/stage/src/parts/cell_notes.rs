@@ -3,10 +3,23 @@
 use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
+use windtunnel_model::Tone;
 use windtunnel_query::streams::stream_content::StoredMessage;
 use windtunnel_text::short;
 
 use super::{StageContext, divergence};
+
+/// A note on a card.
+pub(super) struct Note {
+    pub(super) text: String,
+    pub(super) tone: Tone,
+}
+
+impl Note {
+    const fn plain(text: String) -> Self {
+        Self { text, tone: Tone::Muted }
+    }
+}
 
 /// Returns the sequences that were delivered more than once and are not acknowledged, each with the highest
 /// number of deliveries by one consumer.
@@ -45,7 +58,7 @@ pub(super) fn relation(
     cx: StageContext<'_>,
     owner: &StreamView<'_>,
     message: &StoredMessage,
-) -> Option<String> {
+) -> Option<Note> {
     let flows = cx.flows_into(owner);
     if let Some((flow, origin)) =
         flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?)))
@@ -53,13 +66,14 @@ pub(super) fn relation(
         let mut others =
             flows.filter(|other| other.origin_entity() != flow.origin_entity()).peekable();
         if others.peek().is_none() {
-            return (origin != message.seq).then(|| format!("was #{origin}"));
+            return (origin != message.seq).then(|| Note::plain(format!("was #{origin}")));
         }
         // Origins of the same name differ in their region.
         let is_ambiguous = others.any(|other| other.source.name == flow.source.name);
         let origin_cluster = if is_ambiguous { flow.origin_cluster } else { None };
         let region = origin_cluster.map(|it| cx.names.cluster(it));
-        return Some(format!("from {} #{origin}", short(region.unwrap_or(&flow.source.name), 20)));
+        let name = short(region.unwrap_or(&flow.source.name), 20);
+        return Some(Note::plain(format!("from {name} #{origin}")));
     }
     let (_, tracked) = cx.world().tracked_at(&owner.key(), message.seq, message.at)?;
     if tracked.tries < 2 {
@@ -67,9 +81,12 @@ pub(super) fn relation(
     }
     let first = tracked.placements_in(owner).map(|it| it.id.seq).min()?;
     if first < message.seq {
-        return Some(format!("copy of #{first}"));
+        return Some(Note::plain(format!("copy of #{first}")));
     }
     let is_stored_once = tracked.is_deduplicated && tracked.placements_in(owner).count() == 1;
-    let outcome = if is_stored_once { ", stored once" } else { "" };
-    Some(format!("sent {}×{outcome}", tracked.tries))
+    Some(if is_stored_once {
+        Note { text: "stored once".to_owned(), tone: Tone::Ack }
+    } else {
+        Note::plain(format!("sent {}×", tracked.tries))
+    })
 }

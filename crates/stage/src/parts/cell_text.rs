@@ -1,10 +1,12 @@
 //! The words on a cell: number, subject, payload and a note, in as many lines as its height allows.
 
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_model::{Cell, Label, Point, TextStyle, Tone};
+use windtunnel_lesson::Motif;
+use windtunnel_model::{Cell, Label, Point, Rect, TextStyle, Tone};
 use windtunnel_query::format::size;
 use windtunnel_text::escaped;
 
+use super::token_row;
 use crate::layout::labels::{fit, fit_name};
 
 /// The maximum widths of a subject and of a payload.
@@ -18,8 +20,12 @@ const MAX_PAYLOAD_CHARS: usize = 26;
 const PAD: f64 = 7.0;
 /// The space between two texts on a line.
 const TEXT_GAP: f64 = 7.0;
+/// The width of the token at the left of a card with an icon.
+const TOKEN_WIDTH: f64 = 34.0;
 /// The height of a line.
 const LINE_HEIGHT: f64 = 15.0;
+/// The height that a line in large type has beyond that.
+const LARGE_EXTRA_HEIGHT: f64 = 7.0;
 
 /// The texts of a cell. Empty ones are left out.
 #[derive(Debug, Clone, Default)]
@@ -30,12 +36,18 @@ pub(super) struct CellWords {
     /// The payload, or its size.
     pub(super) detail: String,
     pub(super) note: Option<String>,
+    /// The colour of the note; none for the usual grey.
+    pub(super) note_tone: Option<Tone>,
+    /// True on a slide, where a short payload is in large type.
+    pub(super) is_presented: bool,
     /// The harm of the message: "done twice". On a cell with one line, it takes the place of the note.
     pub(super) harm: Option<&'static str>,
     /// True for a removed message, whose number is not bold.
     pub(super) is_outline: bool,
     /// The minimum width of the cell in pixels, so that the revision below it fits.
     pub(super) min_width: f64,
+    /// The message's icon. With it, a card of several lines is a token with its words beside it.
+    pub(super) motif: Option<Motif>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -65,6 +77,31 @@ impl CellWords {
 
     const fn style(&self, role: Role) -> TextStyle {
         if self.is_outline { TextStyle::Small } else { role.style() }
+    }
+
+    /// Returns the width of its token, on a cell of this height; none if its number is one of its words.
+    fn token_width(&self, height: f64) -> Option<f64> {
+        let number = TextStyle::Mono.width(&self.number);
+        (self.motif.is_some() && height >= 2.0 * LINE_HEIGHT).then(|| TOKEN_WIDTH.max(number))
+    }
+
+    /// Returns the texts beside a token, one for each line, as many of the most important as fit.
+    fn beside_token(&self, height: f64) -> Vec<(Role, &str)> {
+        let mut words = vec![
+            (Role::Title, self.title.as_str()),
+            (Role::Detail, &self.detail),
+            (Role::Harm, self.harm.unwrap_or_default()),
+            (Role::Note, self.note.as_deref().unwrap_or_default()),
+        ];
+        words.retain(|(_, text)| !text.is_empty());
+        let spares =
+            if self.harm.is_some() { [Role::Note, Role::Title] } else { [Role::Title, Role::Note] };
+        for spare in spares {
+            if words.len() > ((height / LINE_HEIGHT) as usize).min(3) {
+                words.retain(|(role, _)| *role != spare);
+            }
+        }
+        words
     }
 
     /// Returns the texts for a cell of this height, each with the index of its line.
@@ -103,6 +140,11 @@ impl CellWords {
 
     /// Returns the width that the texts need on a cell of this height.
     pub(super) fn width(&self, height: f64) -> f64 {
+        if let Some(token) = self.token_width(height) {
+            let widths =
+                self.beside_token(height).into_iter().map(|(role, it)| role.style().width(it));
+            return (token + widths.fold(0.0, f64::max) + PAD).max(self.min_width);
+        }
         let mut lines = [0.0; 3];
         for (role, text, line) in self.arranged(height) {
             lines[line] += self.style(role).width(text) + TEXT_GAP;
@@ -118,6 +160,9 @@ impl CellWords {
     /// Writes the texts on a cell, as far as they fit.
     pub(super) fn write(&self, cell: &mut Cell) {
         let rect = cell.rect;
+        if let Some(w) = self.token_width(rect.h).filter(|w| w + MIN_TEXT_WIDTH <= rect.w) {
+            return self.write_beside_token(Rect { w, ..rect }, cell);
+        }
         let lines = ((rect.h / LINE_HEIGHT) as usize).clamp(1, 3);
         let top = rect.centre().y + 4.0 - (lines - 1) as f64 * LINE_HEIGHT / 2.0;
         let mut ends = [rect.x + PAD; 3];
@@ -135,15 +180,48 @@ impl CellWords {
             }
             let text = fit(text, style, room);
             ends[line] += style.width(&text) + TEXT_GAP;
-            let label = |tone: Tone| Label::new(text, at, style, tone);
-            match role {
-                Role::Number => cell.label = label(cell.label.tone),
-                Role::Note if self.harm.is_some() => cell.content.push(label(Tone::Muted)),
-                Role::Note => cell.note = Some(label(Tone::Muted)),
-                Role::Harm => cell.note = Some(label(Tone::Fault)),
-                Role::Title => cell.content.push(label(Tone::Muted)),
-                Role::Detail => cell.content.push(label(Tone::Text)),
+            self.add(role, Label::new(text, at, style, Tone::Text), cell);
+        }
+    }
+
+    fn write_beside_token(&self, token: Rect, cell: &mut Cell) {
+        let (number, face) =
+            token_row::contents(token, Some(cell.seq), self.motif, cell.label.tone);
+        cell.face = face;
+        if let Some(number) = number {
+            cell.label = number;
+        }
+        let words = self.beside_token(token.h);
+        let room = cell.rect.w - token.w - 1.0;
+        let has_spare_line = token.h >= (words.len() + 1) as f64 * LINE_HEIGHT;
+        let is_large =
+            self.is_presented && has_spare_line && TextStyle::Large.width(&self.detail) < room;
+        let extra_height =
+            if is_large && !self.detail.is_empty() { LARGE_EXTRA_HEIGHT } else { 0.0 };
+        let height = (words.len() as f64 - 1.0) * LINE_HEIGHT + extra_height;
+        let mut y = token.centre().y + 4.0 - height / 2.0;
+        for (role, text) in words {
+            let mut style = role.style();
+            if is_large && role == Role::Detail {
+                style = TextStyle::Large;
+                y += extra_height;
             }
+            let at = Point::new(token.right(), y);
+            self.add(role, Label::new(fit(text, style, room), at, style, Tone::Text), cell);
+            y += LINE_HEIGHT + if style == TextStyle::Large { 2.0 } else { 0.0 };
+        }
+    }
+
+    /// Gives a cell a label, in the colour of its role.
+    fn add(&self, role: Role, label: Label, cell: &mut Cell) {
+        let with = |tone: Tone| Label { tone, ..label };
+        match role {
+            Role::Number => cell.label = with(cell.label.tone),
+            Role::Note if self.harm.is_some() => cell.content.push(with(Tone::Muted)),
+            Role::Note => cell.note = Some(with(self.note_tone.unwrap_or(Tone::Muted))),
+            Role::Harm => cell.note = Some(with(Tone::Fault)),
+            Role::Title => cell.content.push(with(Tone::Muted)),
+            Role::Detail => cell.content.push(with(Tone::Text)),
         }
     }
 }

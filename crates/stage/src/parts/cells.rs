@@ -1,135 +1,257 @@
-//! The cells of a stream: the newest messages that fit, each with its notes. A mirror and its origin share
+//! The messages of a stream or a replica, at the scale that its family has. A mirror and its origin share
 //! their columns, and so do replicas, so that equal sequences are aligned.
 
+use std::ops::RangeInclusive;
+
 use windtunnel_engine::nats::subject;
-use windtunnel_model::{Cell, CellKind, Column, Label, Point, Rect, StreamRow, TextStyle, Tone};
+use windtunnel_model::{
+    Bar, Cell, CellKind, Column, Label, Point, Rect, Scale, StreamRow, TextStyle, Tone,
+};
+use windtunnel_query::streams::stream_content::last_seq;
 use windtunnel_text::count;
 
-use super::cell_columns::{ROOMY_CELL_WIDTH, divide, removed_before};
+use super::cell_columns::{ROOMY_CELL_WIDTH, removed_before};
 use super::cell_ranges::numbers;
-use super::cell_row::{CELL_GAP, Piece};
 use super::cell_text::CellWords;
 use super::context::StageContext;
+use super::family::Family;
+use super::pieces::{CELL_GAP, Piece, PieceKind, span};
+use super::runs::Run;
 use super::sequences::Sequences;
 use super::single_cell::{add_signs, cell, last_flushed_seq};
-use super::{cell_ranges, flow_status, token_row};
+use super::token_row::{self, TokenSize};
+use super::zoom::{Division, Zoom};
+use super::{cell_ranges, flow_status, pictures};
 use crate::layout::cells_height;
 
 /// The cells of a stream.
 #[derive(Default)]
 pub(super) struct CellRow {
+    pub(super) scale: Scale,
     pub(super) cells: Vec<Cell>,
+    pub(super) bars: Vec<Bar>,
     /// The places of its cells and ranges.
     pub(super) columns: Vec<Column>,
-    /// The words for the sequences without a cell.
+    /// The words for the sequences without a numbered cell.
     pub(super) range_labels: Vec<Label>,
-    /// The places of the ranges that have harm.
-    pub(super) harm_ranges: Vec<Rect>,
-    /// The place of the range of older messages.
+    /// The place of the lost messages whose sequences are in use again.
+    pub(super) lost_plate: Option<Rect>,
+    /// The place of the older messages.
     pub(super) range: Option<Rect>,
-    /// True if its cells are tokens, which stand at the right end of their room.
-    pub(super) has_tokens: bool,
+    /// True if its messages stand at the right end of their room.
+    lands_at_right: bool,
+    /// The number of its messages that are on no disk yet, if that is a topic.
+    unflushed: u64,
     /// The x at which the room for its cells begins.
-    pub(super) start_x: f64,
+    start_x: f64,
     /// The x of the middle of the cell that is being written, or else of the newest.
     pub(super) inlet_x: f64,
 }
 
 impl CellRow {
+    /// Creates a row without cells, for a bucket that shows only its keys.
+    pub(super) fn empty(inlet_x: f64) -> Self {
+        Self { inlet_x, ..Self::default() }
+    }
+
     pub(super) fn move_into(self, stream_row: &mut StreamRow) {
+        stream_row.scale = self.scale;
         stream_row.inlet_x = self.inlet_x;
         stream_row.cells = self.cells;
+        stream_row.bars = self.bars;
         stream_row.range_labels = self.range_labels;
-        stream_row.harm_ranges = self.harm_ranges;
+        stream_row.lost_plate = self.lost_plate;
     }
 }
 
 /// Returns the cells that fit into a box. `relatives` are the streams that share its columns, or all
 /// replicas. `indent` is the minimum room before the first cell.
-pub(super) fn draw(
-    cx: StageContext<'_>,
-    sequences: &Sequences<'_>,
-    relatives: &[Sequences<'_>],
+pub(super) fn draw<'a>(
+    cx: StageContext<'a>,
+    sequences: &'a Sequences<'a>,
+    relatives: &'a [Sequences<'a>],
     rect: Rect,
     indent: f64,
 ) -> CellRow {
-    let family: Vec<&Sequences<'_>> = match sequences.replica {
-        Some(_) => relatives.iter().collect(),
-        None => std::iter::once(sequences).chain(relatives).collect(),
-    };
-    let first = family.iter().map(|it| it.first).min().unwrap_or(1);
-    let end = family.iter().map(|it| it.end()).max().unwrap_or(0);
+    let own = sequences.replica.is_none().then_some(sequences);
+    let family = &Family::new(cx, own.into_iter().chain(relatives).collect());
     let inset = CELL_GAP.min((rect.h - 16.0) / 2.0);
-    let is_tall = rect.h >= cells_height(2);
-    let mut place = Rect::new(rect.x + CELL_GAP, rect.y + inset, 0.0, rect.h - 2.0 * inset);
+    let mut line = Rect::new(rect.x + indent + CELL_GAP, rect.y + inset, 0.0, rect.h - 2.0 * inset);
     let mut row = CellRow::default();
-    place.x += indent;
-    if rect.h >= cells_height(1) && family.iter().any(|it| it.reused().next().is_some()) {
-        let w = cell_ranges::REUSED_WIDTH.min(rect.w / 3.0);
-        let plate = Rect { w, ..place };
+    if rect.h >= cells_height(1) && family.members.iter().any(|it| it.reused().next().is_some()) {
+        let plate = Rect { w: cell_ranges::REUSED_WIDTH.min(rect.w / 3.0), ..line };
         if let Some(labels) = cell_ranges::reused_labels(sequences, plate) {
             row.range_labels = labels;
-            row.harm_ranges.push(plate);
+            row.lost_plate = Some(plate);
         }
-        place.x += w + CELL_GAP;
+        line.x += plate.w + CELL_GAP;
     }
-    let left = place.x - CELL_GAP;
-    let room = Rect { x: left, w: rect.right() - left, ..rect };
-    row.start_x = left;
-    if let Some(size) = cx.tokens_in(sequences.owner) {
-        token_row::fill(cx, sequences, &family, room, size, &mut row);
-        row.has_tokens = true;
-        return row;
+    row.start_x = line.x - CELL_GAP;
+    let mut room = Rect { x: row.start_x, w: rect.right() - row.start_x, ..rect };
+    let asked_for = cx.tokens_in(sequences.owner);
+    let tokens = asked_for.unwrap_or_else(|| TokenSize::fitting(room));
+    let landing_x = tokens.last_column_x(room);
+    if asked_for.is_some() {
+        room.w = landing_x - room.x;
     }
+    let largest = if asked_for.is_some() { Scale::Tokens } else { Scale::Cards };
+    let Division { scale, pieces } =
+        Zoom { family, room, card_height: line.h, tokens, largest }.divide();
+    row.scale = scale;
+    row.lands_at_right = !tokens.begins_at_left;
+    if row.lands_at_right {
+        line.x = landing_x - span(&pieces) + CELL_GAP / 2.0;
+    }
+    if scale != Scale::Cards {
+        let h = tokens.height(line.h);
+        line = Rect { y: line.centre().y - h / 2.0, h, ..line };
+    }
+    // Disks are no topic of a figure of tokens without servers.
+    let has_disks = asked_for.is_none() || !cx.is_figure || sequences.replica.is_some();
+    let flushed = if has_disks { last_flushed_seq(cx, sequences) } else { None };
+    let store = sequences.stream.store();
+    row.unflushed = flushed.map_or(0, |seq| store.pending(">", seq.saturating_add(1)));
     let origins = flow_status::origins(cx, sequences.owner);
-    let flushed = last_flushed_seq(cx, sequences);
-    let mut next = Rect { w: ROOMY_CELL_WIDTH, ..place };
-    for piece in divide(cx, &family, first..=end, room, place.h) {
-        place.w = piece.span() - CELL_GAP;
-        row.columns.push(Column { seqs: piece.seqs(), rect: place });
-        match piece {
-            Piece::Range { range, .. }
-                if let Some(labels) = cell_ranges::harm_labels(sequences, &range, place) =>
-            {
-                row.range_labels.extend(labels);
-                row.harm_ranges.push(place);
-            }
-            Piece::Range { range, .. } if is_tall => {
-                let follows_cell = row.cells.last().is_some_and(|cell| cell.seq >= first);
-                let labels = cell_ranges::labels(sequences, &range, place, end, follows_cell);
-                row.range_labels.extend(labels);
-                if *range.end() >= first {
-                    row.range.get_or_insert(place);
+    let has_notes = rect.h >= cells_height(1);
+    let painter = Painter { cx, sequences, origins, flushed, tokens, has_notes };
+    for piece in pieces {
+        painter.add(&piece, Rect { w: piece.width, ..line }, &mut row);
+        line.x += piece.span();
+    }
+    row.inlet_x = if asked_for.is_some() {
+        // A mirror's next message has its column as soon as the origin has stored it.
+        let column = if sequences.owner.mirror().is_some() { -0.5 } else { 0.5 };
+        let end = if row.lands_at_right { landing_x } else { line.x - CELL_GAP / 2.0 };
+        (end + column * tokens.pitch).max(row.start_x + tokens.pitch / 2.0)
+    } else {
+        let next = Rect { w: ROOMY_CELL_WIDTH, ..line };
+        let free = Some(next).filter(|it| it.right() <= rect.right());
+        let found = if scale.is_coarse() { None } else { inlet_x(cx, sequences, &row.cells, free) };
+        let end = if scale.is_coarse() { line.x } else { next.centre().x };
+        found.unwrap_or_else(|| end.min(rect.right() - CELL_GAP))
+    };
+    row
+}
+
+/// Draws the pieces of a row for one stream or replica.
+struct Painter<'a> {
+    cx: StageContext<'a>,
+    sequences: &'a Sequences<'a>,
+    origins: flow_status::Origins<'a>,
+    /// The last sequence that is on disk, if that is shown.
+    flushed: Option<u64>,
+    tokens: TokenSize,
+    /// True if a card is high enough for a note.
+    has_notes: bool,
+}
+
+impl Painter<'_> {
+    fn add(&self, piece: &Piece, rect: Rect, row: &mut CellRow) {
+        let sequences = self.sequences;
+        let seqs = piece.seqs.clone();
+        let seq = *seqs.start();
+        match piece.kind {
+            PieceKind::Older => {
+                let has_numbers = row.scale == Scale::Cards;
+                row.range_labels.extend(cell_ranges::older_labels(
+                    sequences,
+                    &seqs,
+                    rect,
+                    has_numbers,
+                ));
+                if sequences.has_any(&seqs) {
+                    row.range.get_or_insert(rect);
                 }
             }
-            Piece::Range { range, .. } => {
-                row.range_labels.extend(cell_ranges::low_label(sequences, &range, place));
+            PieceKind::Gap => row.bars.extend(self.gap(&seqs, rect)),
+            PieceKind::Run => return self.add_run(&Run { seqs, rect }, row),
+            _ if row.scale == Scale::Cards => row.cells.extend(self.card(seq, rect, piece.kind)),
+            _ => row.cells.extend(self.token(seq, rect)),
+        }
+        row.columns.push(Column { seqs, rect });
+    }
+
+    fn add_run(&self, run: &Run, row: &mut CellRow) {
+        let Self { cx, sequences, .. } = *self;
+        if row.scale == Scale::Ticks {
+            for seq in run.seqs.clone() {
+                let Some(mut tick) = self.cell(seq, run.tick(seq)) else { continue };
+                tick.label.text.clear();
+                row.cells.push(tick);
             }
-            Piece::Cell { seq, is_detailed, .. } => {
-                if let Some(mut cell) = cell(cx, sequences, seq, place) {
-                    add_signs(cx, sequences, &origins, flushed, &mut cell);
-                    let words = if is_detailed {
-                        sequences.words(seq, rect.h >= cells_height(1))
-                    } else {
-                        sequences.trouble_words(seq)
-                    };
-                    if let Some(words) = words.or_else(|| gap_words(sequences, &cell))
-                        && words.has_room_for_number(place.w)
-                    {
-                        words.write(&mut cell);
-                    }
-                    cell.a11y.extend(cell.note.iter().map(|note| format!(", {}", note.text)));
-                    row.cells.push(cell);
-                }
+            row.range_labels.extend(run.tick_labels(cx, sequences));
+        } else {
+            row.bars.extend(run.bars(cx, sequences));
+        }
+        // Each lane is a bar up to its pointer.
+        let mut start = *run.seqs.start();
+        let cuts = sequences.lane_edges().into_iter().filter(|it| run.seqs.contains(it));
+        for last in cuts.map(|cut| cut - 1).chain([*run.seqs.end()]) {
+            if start <= last {
+                row.columns.push(Column { seqs: start..=last, rect: run.part(&(start..=last)) });
+                start = last.saturating_add(1);
             }
         }
-        place.x += place.w + CELL_GAP;
-        next.x = place.x;
     }
-    row.inlet_x =
-        inlet_x(cx, sequences, &row.cells, Some(next).filter(|it| it.right() <= rect.right()))
-            .unwrap_or_else(|| next.centre().x.min(rect.right() - CELL_GAP));
-    row
+
+    /// Returns the outline of removed messages, unless the stream may never have had them.
+    fn gap(&self, seqs: &RangeInclusive<u64>, rect: Rect) -> Option<Bar> {
+        let kind = self.sequences.kind_at(*seqs.start())?;
+        let seqs = *seqs.start()..=last_seq(self.sequences.stream).min(*seqs.end());
+        Some(Bar { seqs, rect, kind, harm: None, tone: Tone::Edge, label: None })
+    }
+
+    fn cell(&self, seq: u64, rect: Rect) -> Option<Cell> {
+        let mut cell = cell(self.cx, self.sequences, seq, rect)?;
+        add_signs(self.cx, self.sequences, &self.origins, self.flushed, &mut cell);
+        Some(cell)
+    }
+
+    fn card(&self, seq: u64, rect: Rect, kind: PieceKind) -> Option<Cell> {
+        let sequences = self.sequences;
+        let mut cell = self.cell(seq, rect)?;
+        if pictures::draw_strip(sequences, &mut cell) {
+            return Some(cell);
+        }
+        let words = match kind {
+            PieceKind::Card => sequences.words(seq, self.has_notes),
+            _ => sequences.trouble_words(seq),
+        };
+        match words.or_else(|| gap_words(sequences, &cell)) {
+            Some(words) if words.has_room_for_number(rect.w) => words.write(&mut cell),
+            _ => self.number(&mut cell),
+        }
+        cell.a11y.extend(cell.note.iter().map(|note| format!(", {}", note.text)));
+        Some(cell)
+    }
+
+    fn token(&self, seq: u64, column: Rect) -> Option<Cell> {
+        // A token is narrower than its column if that has room for an ID.
+        let w = column
+            .w
+            .min(self.tokens.side().max(TextStyle::Mono.width(&seq.to_string()) + CELL_GAP));
+        let mut token = self.cell(seq, Rect { x: column.centre().x - w / 2.0, w, ..column })?;
+        self.number(&mut token);
+        if let Some(words) = self.sequences.trouble_words(seq) {
+            let trouble = words.harm.or(words.note.as_deref());
+            token.a11y.extend(trouble.map(|text| format!(", {text}")));
+        }
+        Some(token)
+    }
+
+    /// Gives a cell without words its number and its icon. A log entry has no number yet.
+    fn number(&self, cell: &mut Cell) {
+        let motif = self.sequences.motif_at(cell.seq);
+        let is_numbered = cell.label.text == cell.seq.to_string();
+        let seq = is_numbered.then_some(cell.seq);
+        let (label, face) = token_row::contents(cell.rect, seq, motif, cell.label.tone);
+        cell.face = face;
+        match label {
+            Some(label) => cell.label = label,
+            None if face.is_none() && cell.label.rect().w <= cell.rect.w => {}
+            None => cell.label.text.clear(),
+        }
+    }
 }
 
 /// Returns the x of the middle of the cell that a message in flight will get, or else of the newest cell.
@@ -176,20 +298,20 @@ pub(super) fn remark(
     rect: Rect,
     differing: &[String],
 ) -> Option<Label> {
-    let of_kind = |kind: CellKind| row.cells.iter().filter(|cell| cell.kind == kind).count() as u64;
     // The words beside a server count what its replica has not flushed.
-    let unflushed = if sequences.replica.is_none() { of_kind(CellKind::Unflushed) } else { 0 };
+    let unflushed = if sequences.replica.is_none() { row.unflushed } else { 0 };
     let (texts, tone) = if !differing.is_empty() {
         (differing.to_vec(), Tone::Fault)
     } else if unflushed > 0 {
         (vec![format!("{} not yet on disk", count(unflushed, "message"))], Tone::Muted)
-    } else if sequences.end() == 0 && row.harm_ranges.is_empty() {
+    } else if sequences.end() == 0 && row.lost_plate.is_none() {
         (vec!["no messages yet".to_owned()], Tone::Faint)
     } else if sequences.is_compared && !row.cells.is_empty() {
         // The room after the last cell is the column of another stream's next message.
         return None;
     } else if row.range_labels.is_empty() {
-        let first = row.cells.first().map_or(sequences.first, |cell| cell.seq.min(sequences.first));
+        let shown = row.columns.first().map(|column| *column.seqs.start());
+        let first = shown.map_or(sequences.first, |seq| seq.min(sequences.first));
         (vec![format!("{} removed", numbers(&removed_before(sequences, first)?))], Tone::Muted)
     } else {
         return None;
@@ -198,9 +320,10 @@ pub(super) fn remark(
         .cells
         .iter()
         .map(|cell| cell.rect)
-        .chain(row.harm_ranges.iter().copied())
+        .chain(row.bars.iter().map(|bar| bar.rect))
+        .chain(row.lost_plate)
         .chain(row.range_labels.iter().map(Label::rect));
-    let (x, end) = if row.has_tokens {
+    let (x, end) = if row.lands_at_right {
         let end = row.columns.first().map_or(rect.right(), |column| column.rect.x);
         (taken.filter(|it| it.x < end).map(|it| it.right()).fold(row.start_x, f64::max), end)
     } else {

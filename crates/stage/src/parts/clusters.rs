@@ -14,8 +14,23 @@ use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::{count, list};
 
 use super::StageContext;
+use super::server_roles::is_cut_off;
+use crate::layout::Slots;
 use crate::layout::labels::{LabelPlacer, centred, fit, plate};
 use crate::layout::{ClusterLayout, Framing, RegionRole};
+use windtunnel_engine::world::World;
+
+/// Unfolds each region in which a server is cut off, so that one sees who can reach whom. A region that has
+/// been folded or unfolded before stays as it is.
+pub(super) fn unfold_partitioned(world: &World, slots: &mut Slots) {
+    for cluster in world.topology().cluster_ids() {
+        if slots.is_untouched(cluster)
+            && world.processes_of(cluster).any(|server| is_cut_off(world, cluster, server))
+        {
+            slots.fold(cluster, false);
+        }
+    }
+}
 
 /// Draws the panels.
 pub(super) fn draw(cx: StageContext<'_>, placer: &mut LabelPlacer) -> Vec<ClusterPanel> {
@@ -258,9 +273,13 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
             .cluster_ids()
             .all(|other| other == cluster || !world.are_joined(cluster, other))
     };
+    let cut_off = world.processes_of(cluster).filter(|it| is_cut_off(world, cluster, *it));
+    let cut_off: Vec<String> = cut_off.map(|server| world.short_name(server).to_owned()).collect();
     let mut words = vec![format!("{up}/{} up", servers.len())];
     if up > 0 && leaderless > 0 {
         words.push(format!("{} without a leader", count(leaderless as u64, "stream")));
+    } else if up > 0 && !cut_off.is_empty() {
+        words.push(format!("{} cut off", list(&cut_off)));
     } else if let Some(first) = silent.first() {
         words.push(match silent.len() {
             1 => format!("nothing from {}", cx.names.cluster(*first)),
@@ -273,7 +292,7 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
         words.push("waiting to retry".to_owned());
     }
     let has_fault = leaderless + orphaned > 0;
-    let lacks_contact = is_waiting || !silent.is_empty();
+    let lacks_contact = is_waiting || !silent.is_empty() || !cut_off.is_empty();
     let problem_tone = if has_fault { Tone::Fault } else { Tone::Deliver };
     let health = if up == 0 {
         Health::Dark

@@ -8,11 +8,11 @@ use windtunnel_query::Entity;
 use windtunnel_text::count;
 
 use super::a11y;
-use super::cell_row::CELL_GAP;
 use super::consumer_words::{self, Note, consumers_in_use, has_lane};
 use super::context::StageContext;
 use super::lane_marks::{self, MarkPainter};
 use super::lane_state::LaneState;
+use super::pieces::CELL_GAP;
 use super::places::AppPlace;
 use crate::layout::labels::{fit, fit_name, in_row};
 use crate::layout::{LanePlace, StreamRowPlace};
@@ -106,8 +106,16 @@ fn add_lane<'a>(
         let has_only_keys = stream_row.card.is_some() && stream_row.columns.is_empty();
         let columns = if has_only_keys { &whole } else { &stream_row.columns[..] };
         let has_leader = consumer.leader().is_some();
-        let painter =
-            MarkPainter { cx, stream, state, strip, names_apps: app_count > 1, has_leader, tokens };
+        let painter = MarkPainter {
+            cx,
+            stream,
+            state,
+            strip,
+            names_apps: app_count > 1,
+            has_leader,
+            scale: stream_row.scale,
+            tokens,
+        };
         stream_row.timers.extend(painter.fill(columns, &mut lane));
     }
     let marks_in_words = lane_marks::describe(&lane);

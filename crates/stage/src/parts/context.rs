@@ -9,15 +9,16 @@ use windtunnel_engine::world::{
     ClusterId, ConsumerView, Fault, Input, Statuses, StreamView, World,
 };
 use windtunnel_events::related::Related;
-use windtunnel_lesson::DrawOptions;
+use windtunnel_lesson::{DrawOptions, Motif};
 use windtunnel_model::Tone;
-use windtunnel_model::tints::Tints;
+use windtunnel_model::tints::{Tints, Topic};
 use windtunnel_query::Entity;
 use windtunnel_query::copies::flow::Flow;
 use windtunnel_query::names::Names;
 
 use super::token_row::TokenSize;
 use super::token_workers::Follower;
+use super::zoom::Scales;
 use crate::layout::{Layout, RegionRole, StreamRowPlace};
 
 /// The things that the user looks at and works with.
@@ -55,6 +56,20 @@ impl<'a> Attention<'a> {
     }
 }
 
+/// The look of a message.
+pub(super) struct Paint {
+    pub(super) tone: Tone,
+    /// The origin, subject, key or upload that the colour stands for.
+    pub(super) topic: Arc<str>,
+    pub(super) motif: Option<Motif>,
+}
+
+impl Paint {
+    pub(super) fn new(tone: Tone, topic: Topic) -> Self {
+        Self { tone, topic: topic.name, motif: topic.look.motif }
+    }
+}
+
 /// The slot that a stream has in its cluster.
 pub(super) struct StreamPlace<'a> {
     pub(super) stream: &'a StreamView<'a>,
@@ -72,8 +87,11 @@ pub(super) struct StageContext<'a> {
     /// True in a figure, which has no buttons and leaves out some of those details too.
     pub(super) is_figure: bool,
     /// What the file asks to be drawn.
-    pub(super) draw: DrawOptions,
-    /// The size of tokens; none if no stream has any.
+    pub(super) draw: &'a DrawOptions,
+    /// True in a lesson or a talk.
+    pub(super) is_guided: bool,
+    pub(super) scales: &'a RefCell<Scales>,
+    /// The size of the tokens that the file asks for; none if no stream has any.
     pub(super) tokens: Option<TokenSize>,
     /// The workers that stand below their messages.
     pub(super) followers: &'a [Follower],
@@ -181,17 +199,29 @@ impl<'a> StageContext<'a> {
         Some(own.find(|it| !places[it.slot].replicas.is_empty())?.stream)
     }
 
-    /// Returns the colour of a message, and the topic that the colour stands for.
-    pub(super) fn tint(
+    /// Returns the colour and the icon of a message. One that is not stored yet has no `seq`.
+    pub(super) fn paint(
         &self,
         stream: &StreamKey,
         seq: Option<u64>,
         subject: &str,
         payload: &[u8],
-    ) -> (Tone, Arc<str>) {
+    ) -> Paint {
         let mut tints = self.tints.borrow_mut();
         let topic = tints.topic(self.world(), stream, seq, subject, payload);
-        (tints.assign(&topic), topic)
+        Paint::new(tints.assign(&topic), topic)
+    }
+
+    /// Returns the colour and the icon of the revisions of a key.
+    pub(super) fn key_paint(&self, key: &str) -> Paint {
+        let mut tints = self.tints.borrow_mut();
+        let topic = tints.key(key);
+        Paint::new(tints.assign(&topic), topic)
+    }
+
+    /// Returns the colour of the chunks and the metadata of an upload.
+    pub(super) fn upload_tone(&self, nuid: &str) -> Tone {
+        self.tints.borrow_mut().assign(&Topic::upload(nuid))
     }
 
     /// Returns whether the world has only one server. Leaders and replicas then mean nothing to a reader.

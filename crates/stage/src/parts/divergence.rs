@@ -6,13 +6,10 @@ use windtunnel_text::count;
 
 use super::StageContext;
 
-/// The number of differing sequences that are kept in view among newer ones.
-const MAX_KEPT: usize = 3;
-
-/// Returns the first sequences under which a stream differs from another.
-pub(super) fn first_differing(cx: StageContext<'_>, owner: &StreamView<'_>) -> Vec<u64> {
+/// Returns the first sequence under which a stream differs from another.
+pub(super) fn first_differing(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
     let own = cx.divergences.iter().filter(|it| it.other(owner.cluster, owner.name).is_some());
-    own.flat_map(|divergence| divergence.seqs()).take(MAX_KEPT).collect()
+    own.filter_map(|divergence| divergence.seqs().next()).min()
 }
 
 /// Marks the cells of a stream, on its row or on its card.

@@ -50,15 +50,16 @@ pub(super) fn status_texts(
             Tone::for_flow(FlowState::Incomplete),
         ));
     }
-    Some(common_status(&flows))
+    Some(common_status(&flows, cx.draw.lag))
 }
 
 /// Returns the common state of some flows in texts of several lengths, and its colour.
-fn common_status(flows: &[&Flow<'_>]) -> (Vec<String>, Tone) {
+fn common_status(flows: &[&Flow<'_>], has_reported_lag: bool) -> (Vec<String>, Tone) {
     let worst = flows.iter().map(|flow| flow.state).max().unwrap_or(FlowState::InStep);
     let total = flows.len();
     let in_worst_state = flows.iter().filter(|flow| flow.state == worst).count();
     let words = match flows {
+        [flow] if has_reported_lag => flow.lag_with_reported(),
         [flow] => flow.lag(),
         _ if worst.is_bad() && in_worst_state < total => {
             let word = worst.word();

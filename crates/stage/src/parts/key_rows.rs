@@ -7,20 +7,24 @@ use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::{Key, Revision};
 use windtunnel_model::{
-    Anchor, CardRow, Cell, CellKind, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook,
-    Tone,
+    Anchor, CardRow, Cell, CellKind, Face, Label, Point, Rect, TextStyle, Timer, TimerKind,
+    TimerLook, Tone,
 };
 use windtunnel_query::stores::bucket;
 use windtunnel_query::streams::stream_content::Stream;
 use windtunnel_text::escaped;
 
 use super::bucket_rows::Entry;
+use super::cell_ranges::OLDER;
 use super::cells::CellRow;
-use super::context::{StageContext, message_entity};
+use super::context::{Paint, StageContext, message_entity};
 use super::sequences::Sequences;
 use super::single_cell::plain_cell;
 use crate::layout::labels::{fit, fit_name, in_row};
 
+/// The limits of the size of a revision's icon.
+const MIN_ICON_SIZE: f64 = 14.0;
+const MAX_ICON_SIZE: f64 = 24.0;
 /// The maximum number of characters that are shown of a value.
 const MAX_VALUE_CHARS: usize = 48;
 /// The space between two columns, and between two revisions.
@@ -140,10 +144,9 @@ impl KeyColumns {
             }
         };
         if above.is_none() && places.len() < key.revisions.len() {
-            let more = format!("+{}", key.revisions.len() - places.len());
-            drawn.words.push(in_row(more, room, room.x, TextStyle::Small, Tone::Muted));
+            drawn.words.push(in_row(OLDER.to_owned(), room, room.x, TextStyle::Small, Tone::Muted));
         }
-        let tint = cx.tints.borrow_mut().assign(&key.name);
+        let tint = &cx.key_paint(&key.name);
         drawn.cells =
             places.into_iter().map(|(it, rect)| revision(cx, owner, key, it, rect, tint)).collect();
         if !too_late.is_empty() {
@@ -191,7 +194,7 @@ pub(super) fn in_two_lines(
     let name = fit_name(&key.name, TextStyle::Mono, row.w - REVISION_WIDTH);
     let (value, tone) = value(key);
     let value = fit(&value, TextStyle::SmallMono, row.w);
-    let tint = cx.tints.borrow_mut().assign(&key.name);
+    let tint = &cx.key_paint(&key.name);
     let name = in_row(name, upper, row.x, TextStyle::Mono, Tone::Text);
     let value = in_row(value, lower, row.x, TextStyle::SmallMono, tone);
     let cells = Vec::from_iter(key.last().map(|last| revision(cx, owner, key, last, place, tint)));
@@ -239,7 +242,7 @@ fn side_by_side(key: &Key, mut room: Rect, widths: Range<f64>) -> Vec<(&Revision
     let mut width = room.w;
     let fitting = |width: f64| ((width / widths.start) as usize).max(1);
     if fitting(width) < key.revisions.len() {
-        let for_count = TextStyle::Small.width(&format!("+{}", key.revisions.len())) + REVISION_GAP;
+        let for_count = TextStyle::Small.width(OLDER) + REVISION_GAP;
         room.x += for_count;
         width -= for_count;
     }
@@ -257,9 +260,10 @@ fn revision(
     key: &Key,
     revision: &Revision,
     rect: Rect,
-    tint: Tone,
+    paint: &Paint,
 ) -> Cell {
     let seq = revision.number();
+    let tint = paint.tone;
     let marker = bucket::word(revision);
     let is_old = key.last() != Some(revision);
     let (kind, a11y_prefix) = match marker {
@@ -283,7 +287,13 @@ fn revision(
     let value_width = TextStyle::SmallMono.width(&value) + REVISION_GAP;
     let short = Some(format!("rev {seq}")).filter(|text| fits(text, value_width.min(50.0)));
     if let Some(text) = Some(long).filter(|text| fits(text, value_width)).or(short) {
-        cell.label = in_row(text, rect, rect.x + 7.0, style, cell.label.tone);
+        let size = (rect.h - 6.0).min(MAX_ICON_SIZE);
+        let has_room = size >= MIN_ICON_SIZE && fits(&text, value_width + size + REVISION_GAP);
+        let centre = Point::new(rect.x + 7.0 + size / 2.0, rect.centre().y);
+        let motif = paint.motif.filter(|_| has_room && marker.is_none());
+        cell.face = motif.map(|motif| Face { motif, centre, size, strip: None });
+        let indent = if cell.face.is_some() { size + REVISION_GAP } else { 0.0 };
+        cell.label = in_row(text, rect, rect.x + 7.0 + indent, style, cell.label.tone);
         let room = rect.right() - cell.label.rect().right() - REVISION_GAP - 7.0;
         let value = fit(&value, TextStyle::SmallMono, room);
         let label = in_row(value, rect, rect.right() - 7.0, TextStyle::SmallMono, Tone::Text);

@@ -4,14 +4,14 @@
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::{Holder, MessageStatus, StreamView};
 use windtunnel_model::{
-    Column, ConsumerLane, Label, LaneMark, MarkLook, MarkState, Point, Rect, TextStyle, Timer,
-    TimerKind, TimerLook, Tone,
+    Column, ConsumerLane, Label, LaneMark, MarkLook, MarkState, Point, Rect, Scale, TextStyle,
+    Timer, TimerKind, TimerLook, Tone,
 };
 
-use super::cell_row::CELL_GAP;
-use super::cell_row::range_text;
 use super::context::{StageContext, message_entity};
 use super::lane_state::{LaneState, MessageState, RangeState};
+use super::pieces::CELL_GAP;
+use super::pieces::range_text;
 use super::token_row::TokenSize;
 use crate::layout::labels::centred;
 
@@ -33,7 +33,9 @@ pub(super) struct MarkPainter<'a> {
     pub(super) names_apps: bool,
     /// True if the consumer has a leader. Without one, no ack wait can end.
     pub(super) has_leader: bool,
-    /// The size of the stream's tokens; none if it has cells.
+    /// The size of the stream's messages.
+    pub(super) scale: Scale,
+    /// The size of the tokens that the file asks for.
     pub(super) tokens: Option<TokenSize>,
 }
 
@@ -51,13 +53,11 @@ impl MarkPainter<'_> {
                 continue;
             };
             let rect = Rect { x: rect.x, w: rect.w, ..self.strip };
-            // The range of missed messages has their number already.
-            let is_token =
-                self.tokens.is_some() && (seqs.start() == seqs.end() || state == MarkState::Missed);
+            let is_token = self.scale != Scale::Cards && seqs.start() == seqs.end();
             let mut mark =
                 LaneMark { seqs: seqs.clone(), rect, state, count, label: None, is_token };
             if state.style().look == MarkLook::Skipped
-                && self.tokens.is_none()
+                && self.scale == Scale::Cards
                 && let Some(previous) = lane.marks.pop_if(|previous| is_same_run(previous, &mark))
             {
                 mark.seqs = *previous.seqs.start()..=*seqs.end();
@@ -79,7 +79,7 @@ impl MarkPainter<'_> {
     /// Returns the place of the pointer between two tokens, which a lane always has.
     fn bookmark(&self, columns: &[Column], size: TokenSize) -> Rect {
         let bookmark = self.state.bookmark();
-        let half_gap = (size.pitch - size.side()) / 2.0;
+        let half_gap = CELL_GAP / 2.0;
         let x = match columns.iter().find(|column| *column.seqs.end() >= bookmark) {
             Some(column) => column.rect.x - half_gap,
             None if size.begins_at_left => {
@@ -104,7 +104,11 @@ impl MarkPainter<'_> {
         let is_hopeless = has_nak || matches!(holder, Some(Holder::Crashed(_)));
         let mut timer = Timer {
             owner: message_entity(self.stream, wait.sseq),
-            kind: if is_hopeless { TimerKind::Overdue } else { TimerKind::AckWait },
+            kind: match is_hopeless {
+                true => TimerKind::Overdue,
+                false if self.state.is_refilled(wait) => TimerKind::Refilled,
+                false => TimerKind::AckWait,
+            },
             look: TimerLook::Bar,
             bar: Rect::new(rect.x + 4.0, rect.bottom() - 4.0, (rect.w - 8.0).max(0.0), 2.0),
             during: wait.since..end,
@@ -112,7 +116,7 @@ impl MarkPainter<'_> {
         };
         if mark.is_token {
             mark.label = None;
-            let ring = Rect::around(rect.centre(), (rect.w.min(rect.h) / 2.0 - 3.0).max(4.0));
+            let ring = Rect::around(rect.centre(), (rect.w.min(rect.h) / 2.0 - 2.0).max(4.0));
             return Some(Timer { look: TimerLook::Ring, bar: ring, ..timer });
         }
         let above_bar = rect.moved(Point::new(0.0, -2.0));
@@ -166,8 +170,8 @@ fn label(mark: &LaneMark, has_pointer: bool) -> Option<Label> {
     let mut tone = style.tone;
     let texts: Vec<String> = match (mark.count, mark.state) {
         (Some(count), _) => {
-            let counted = names.map(|name| format!("{count} {name}").trim_end().to_owned());
-            counted.into()
+            let [long, short] = [style.words, style.short].map(|name| format!("{count} {name}"));
+            vec![long, short, count.to_string()]
         }
         (None, MarkState::Undelivered) if has_pointer => {
             tone = Tone::Publish;

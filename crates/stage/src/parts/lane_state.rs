@@ -82,6 +82,13 @@ impl<'a> LaneState<'a> {
         self.next().unwrap_or(self.store.last_seq().saturating_add(1))
     }
 
+    /// Returns whether the ack wait of a message began after its delivery, with an in-progress signal.
+    pub(super) fn is_refilled(&self, wait: PendingView) -> bool {
+        let deliveries = self.store.get(wait.sseq).and_then(|it| self.log?.deliveries(it.id()));
+        let last = deliveries.and_then(|it| self.world.sim().trace().get(it.event));
+        last.is_some_and(|event| event.at < wait.since)
+    }
+
     /// Returns whether the consumer has given a message up, or has a part in the first harm of its stream.
     pub(super) fn has_harm(&self) -> bool {
         self.consumer.given_up().next().is_some()

@@ -7,12 +7,12 @@ mod app_record;
 mod app_words;
 mod apps;
 mod arrows;
+mod awaited_ack;
 mod bucket_rows;
 mod cards;
 mod cell_columns;
 mod cell_notes;
 mod cell_ranges;
-mod cell_row;
 mod cell_text;
 mod cells;
 mod chips;
@@ -26,6 +26,7 @@ pub mod countdowns;
 mod divergence;
 mod elections;
 mod equal_columns;
+mod family;
 mod fault_mark;
 mod flow_status;
 mod flows;
@@ -38,13 +39,18 @@ mod lane_marks;
 mod lane_state;
 mod link_bundles;
 mod links;
+mod message_ids;
 pub mod motion;
 mod object_rows;
 mod packet_path;
+mod pictures;
+mod pieces;
 mod places;
 mod plain;
 mod plain_traffic;
 mod replica_rows;
+mod runs;
+mod sequence_words;
 mod sequences;
 mod server_roles;
 mod servers;
@@ -55,6 +61,7 @@ mod stream_rows;
 mod stream_title;
 mod token_row;
 mod token_workers;
+mod zoom;
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -98,6 +105,9 @@ pub fn build(
 ) -> Stage {
     slots.fit(world.topology());
     slots.set_style(hints.is_figure);
+    if !hints.is_figure && !slots.is_guided {
+        clusters::unfold_partitioned(world, slots);
+    }
     // A solid message would draw the eyes of an audience away from what has gone wrong.
     let attention =
         if hints.is_presented { Attention { in_caption: &[], ..attention } } else { attention };
@@ -118,20 +128,26 @@ pub fn build(
     let app_places = assigner.place_apps(slots, attention);
     let placed = assigner.place_streams(slots, &app_places, attention);
     let contents = bucket_rows::contents(names, &placed, slots);
-    slots.tints.set_origins(assigner.origins());
+    let draw = &slots.draw.clone();
+    slots.tints.prepare(assigner.origins(), &draw.looks);
+    pictures::note_all(&mut slots.tints, &contents, &app_places);
     let layout = slots.layout(hints);
 
     let selected = Related::new(world, &selection);
     let mut hovered = Related::new(world, attention.hover);
     hovered.add_traced(names);
     let tints = RefCell::new(std::mem::take(&mut slots.tints));
+    let last = slots.scales.clone();
+    let scales = RefCell::new(zoom::Scales { last, ..zoom::Scales::default() });
     let cx = StageContext {
         names,
         layout: &layout,
         is_presented: hints.is_presented,
         is_figure: hints.is_figure,
-        draw: slots.draw,
-        tokens: token_row::TokenSize::new(&layout, &placed, slots.is_guided),
+        is_guided: slots.is_guided,
+        draw,
+        tokens: token_row::TokenSize::asked_for(&layout, &placed, slots),
+        scales: &scales,
         followers: &[],
         selected: &selected,
         hovered: &hovered,
@@ -155,7 +171,7 @@ pub fn build(
         stage.vacant = layout.clusters.iter().filter_map(|cluster| cluster.vacant).collect();
     }
     stage.is_figure = hints.is_figure;
-    stage.draw = slots.draw;
+    stage.draw = draw.clone();
     stage.is_frameless = layout.clusters.iter().any(|it| it.framing == Framing::Frameless);
     stage.hidden_streams = streams.len() - placed.len();
     stage.has_hub = layout.hub().is_some();
@@ -182,6 +198,7 @@ pub fn build(
     stage.summary = a11y::summary(names, &consumers, &stage);
     stage.legend = Legend::new(&stage);
     stage.solid = attention.solid().to_vec();
+    slots.scales = scales.take().now;
     stage.tints = tints.take();
     slots.tints = stage.tints.clone();
     stage

@@ -1,5 +1,7 @@
 //! Moving things on the stage: frames in flight, and arrivals that just happened.
 
+use std::collections::BTreeMap;
+
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{TRACE_DEST, TRACE_DISABLED};
@@ -123,6 +125,7 @@ pub fn packets(
     let fixed = is_dense.then(|| placer.clone());
     let mut packets: Vec<Packet> = Vec::new();
     let mut tags = Vec::new();
+    let mut ahead_by_subject: BTreeMap<&str, usize> = BTreeMap::new();
     for flight in order {
         let Some(sent) = names.sent(flight.sent) else { continue };
         let SentFrame { event, to, frame } = sent;
@@ -152,9 +155,11 @@ pub fn packets(
         if let (Some(stream_row), Some(message)) = (stream, packet_path::carried_message(frame)) {
             at = path.advanced(CHIP_CLEARANCE, -CHIP_CLEARANCE).point_in_time(place);
             let is_publish = flight.class == Class::Publish;
-            let chip_with = |is_brief| {
-                chips::message_chip(world, stage, stream_row, message, at, is_brief, is_publish)
-            };
+            let ahead = ahead_by_subject.entry(&*message.subject).or_default();
+            let carried = chips::Carried { message, is_publish, ahead: *ahead };
+            *ahead += usize::from(is_publish);
+            let chip_with =
+                |is_brief| chips::message_chip(world, stage, stream_row, carried, at, is_brief);
             chip = chip_with(is_brief || is_dense);
             tone = chip.as_ref().map_or(tone, |chip| chip.tone);
             if let Some(fixed) = &fixed {
@@ -170,6 +175,11 @@ pub fn packets(
             }
             arrows = arrows_along(stage, &path);
             arrows.retain(|arrow| !packets.iter().any(|it| it.arrows.contains(arrow)));
+        }
+        if let Some(ack) =
+            duplicate_ack(frame, flight.class).filter(|_| !is_dense && !names.is_server(to))
+        {
+            chip = chips::bounced_chip(world, stage, &ack, at);
         }
         let highlighted =
             is_traced(frame) || [selected, hovered].iter().any(|r| r.event(names, flight.sent));
@@ -225,6 +235,9 @@ fn tags_on_stage(
     if class == Class::Vote {
         return elections::vote_tags(names, stage, sent);
     }
+    if duplicate_ack(sent.frame, class).is_some() {
+        return ["✓ duplicate: not stored", "✓ duplicate"].map(str::to_owned).into();
+    }
     let plain = match sent.frame.message() {
         Some(message) if stage.is_figure => plain_traffic::tag(message, class),
         _ => None,
@@ -232,12 +245,19 @@ fn tags_on_stage(
     Vec::from_iter(plain.map(|text| short(&text, MAX_TAG_CHARS)).or_else(|| tag(sent.frame, class)))
 }
 
+/// Returns the ack in a frame, if it says that the stream had the message already.
+fn duplicate_ack(frame: &Frame, class: Class) -> Option<PubAck> {
+    let ack = frame.message().filter(|_| class == Class::Ack).and_then(PubAck::in_answer);
+    ack.filter(|ack| ack.duplicate)
+}
+
 /// Returns a plate near a packet, with the first of some texts that has room. The servers stand close
 /// together, so the plate of a vote may also stand further to the side.
 fn place_tag(placer: &mut LabelPlacer, packet: &Packet, texts: &[String]) -> Option<Pill> {
     let shifts: &[f64] = if packet.class == Class::Vote { &VOTE_TAG_SHIFTS } else { &[0.0] };
     shifts.iter().find_map(|shift| {
-        let at = Point::new(packet.at.x + shift, packet.at.y);
+        let beside_chip = packet.chip.as_ref().map_or(0.0, |chip| chip.rect.w / 2.0);
+        let at = Point::new(packet.at.x + beside_chip + shift, packet.at.y);
         texts.iter().find_map(|text| placer.plate(at, text, packet.class.token()))
     })
 }
@@ -309,7 +329,7 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
         placer.take_pills(&server.mark);
     }
     for app in &stage.apps {
-        placer.take(app.rect);
+        placer.take(app.held.as_ref().map_or(app.rect, |held| app.rect.union(&held.rect)));
         placer.take_pills(&app.mark);
     }
     for stream_row in &stage.stream_rows {

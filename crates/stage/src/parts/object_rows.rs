@@ -102,7 +102,7 @@ impl ObjectColumns {
                 };
                 let mut cell =
                     plain_cell(cx, owner, object.meta.seq, kind, Rect { x, w: META_WIDTH, ..bar });
-                cell.tone = cx.tints.borrow_mut().assign(contents.nuid);
+                cell.tone = cx.upload_tone(contents.nuid);
                 word.clone_into(&mut cell.label.text);
                 cell.a11y.insert_str(0, "meta message, ");
                 drawn.cells.push(cell);
@@ -208,7 +208,7 @@ fn add_chunks(
             cell.tone = Tone::Fault;
             cell.a11y.insert_str(0, "orphaned chunk, ");
         } else {
-            cell.tone = cx.tints.borrow_mut().assign(contents.nuid);
+            cell.tone = cx.upload_tone(contents.nuid);
         }
         row.cells.push(cell);
     }

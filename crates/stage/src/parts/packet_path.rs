@@ -115,7 +115,9 @@ fn route_between_rows<'a>(
         return None;
     }
     carried_message(sent.frame)?;
-    let x = from.cells.iter().rfind(|cell| cell.kind.is_held())?.rect.centre().x;
+    let cells = from.cells.iter().filter(|it| it.kind.is_held()).map(|it| it.rect.centre().x);
+    let bars = from.bars.iter().filter(|it| it.kind.is_held()).map(|it| it.rect.right());
+    let x = cells.chain(bars).reduce(f64::max)?;
     let start = if from.rect.y < to.rect.y { from.rect.bottom() } else { from.rect.y };
     let path = Path::Legs(vec![Point::new(x, start), Point::new(x, to.rect.centre().y)]);
     Some(PacketPath { stream: Some(stream_row), ..PacketPath::along(path) })

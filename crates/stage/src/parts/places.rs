@@ -6,6 +6,7 @@ use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::{ClusterId, ConsumerView, Role, StreamView};
+use windtunnel_lesson::LookOf;
 use windtunnel_model::tints::TintedSource;
 use windtunnel_query::Entity;
 use windtunnel_query::apps::app_streams::Uses;
@@ -171,6 +172,8 @@ impl<'a> SlotAssigner<'a> {
         }
         let has_tokens = slots.draw.tokens;
         let is_guided = slots.is_guided;
+        let has_ids = slots.draw.ids;
+        let has_pictures = slots.draw.looks.has_any(LookOf::Object);
         let mut placed = Vec::new();
         for stream in self.streams {
             let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
@@ -183,7 +186,10 @@ impl<'a> SlotAssigner<'a> {
                 slot.lanes.set_internal(shown.map(|it| Arc::clone(it.name)).collect());
             }
             // The point of a bucket is its keys and values, for which a token has no room.
-            slot.has_tokens = has_tokens && BucketKind::from_stream_name(stream.name).is_none();
+            let bucket = BucketKind::from_stream_name(stream.name);
+            slot.has_tokens = has_tokens && bucket.is_none();
+            slot.has_ids = has_ids && bucket.is_none();
+            slot.has_pictures = has_pictures && matches!(bucket, Some(BucketKind::Store(_)));
             slot.lands_at_right = slot.has_tokens && !is_guided;
             let store = stream.best().map(|best| best.stream.store());
             slot.reserve(StreamNeeds {

@@ -33,6 +33,7 @@ pub(super) fn add<'a>(
         };
         let row = cells::draw(cx, &replicas[index], &replicas, *rect, indent);
         if Some(server) == best {
+            stream_row.scale = row.scale;
             stream_row.inlet_x = row.inlet_x;
             stream_row.columns.clone_from(&row.columns);
         }
@@ -43,8 +44,9 @@ pub(super) fn add<'a>(
             is_offline: owner.replicas[index].state == ProcState::Down,
             remark: cells::remark(&replicas[index], &row, *rect, &[]),
             cells: row.cells,
+            bars: row.bars,
             range_labels: row.range_labels,
-            harm_ranges: row.harm_ranges,
+            lost_plate: row.lost_plate,
         });
     }
 }
@@ -71,7 +73,8 @@ fn without_replica(
         is_offline: false,
         cells: Vec::new(),
         range_labels: Vec::new(),
-        harm_ranges: Vec::new(),
+        bars: Vec::new(),
+        lost_plate: None,
         remark: Some(in_row(text, rect, rect.x + PAD, TextStyle::Small, tone)),
     }
 }

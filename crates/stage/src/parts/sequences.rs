@@ -1,38 +1,30 @@
 //! What a stream has under each sequence: a message, a gap, or one that is lost, in a log, or still to come.
 //! The same is known for each of its replicas.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use windtunnel_diagnosis::cause::removal;
+use windtunnel_engine::jetstream::consumer::Consumer;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
-use windtunnel_engine::world::{ConsumerView, MessageStatus, Replica, StreamReader, StreamView};
-use windtunnel_model::Cell;
+use windtunnel_engine::world::{MessageStatus, Replica, StreamReader, StreamView};
+use windtunnel_lesson::Motif;
+use windtunnel_model::CellKind;
 use windtunnel_query::copies::flow::{Flow, FlowState};
 use windtunnel_query::streams::stream_content::{self, StoredMessage, Stream, last_seq};
 
 use super::bucket_rows::Contents;
 use super::cell_notes;
-use super::cell_text::{CellWords, describe, describe_plainly, payload};
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::context::StageContext;
 use super::harm::Tally;
+use super::pictures::{self, Strip};
 use super::stream_health::rivals;
 
-/// The maximum number of unacked messages that are examined for each consumer. It exceeds the number of cells
-/// in a row.
+/// The most pending acks of a consumer that are examined in search of a stored message.
 const MAX_UNACKED: usize = 16;
-
-/// The most messages of a range that are read for its words.
-pub(super) const MAX_SCANNED: usize = 100;
-
-/// The most harmed messages that are kept in view among newer ones. More are folded into a red range.
-const MAX_KEPT_HARM: usize = 3;
-/// The number of messages that are kept in view at the edge of a long queue, or of a copy that is far behind.
-const EDGE_MESSAGES: usize = 3;
 
 /// What a stream has at a sequence.
 #[derive(Clone, Copy)]
@@ -56,17 +48,32 @@ pub(super) enum SequenceContent<'a> {
     Nothing,
 }
 
+impl SequenceContent<'_> {
+    /// Returns the kind of its cell, without any signs; none if it has no cell.
+    pub(super) const fn kind(self) -> Option<CellKind> {
+        Some(match self {
+            Self::Stored(_) => CellKind::Live,
+            Self::Removed | Self::Missed => CellKind::Gap,
+            Self::InLog(_) | Self::WithRival(..) => CellKind::Appended,
+            Self::Missing => CellKind::Missing,
+            Self::Lost => CellKind::Lost,
+            Self::Expected { .. } => CellKind::Expected,
+            Self::Nothing => return None,
+        })
+    }
+}
+
 /// The sequences of a stream, or of one of its replicas.
 #[derive(Clone)]
 pub(super) struct Sequences<'a> {
-    cx: StageContext<'a>,
+    pub(super) cx: StageContext<'a>,
     pub(super) owner: &'a StreamView<'a>,
     /// The messages of the replica, or else of the best one.
     pub(super) stream: &'a Stream,
     /// None if it stands for the stream as a whole.
     pub(super) replica: Option<&'a Replica<'a>>,
     /// The keys or objects, if it is shown as a bucket or store.
-    contents: Option<&'a Contents>,
+    pub(super) contents: Option<&'a Contents>,
     /// True if the stream stands among others with lanes, to be compared with them.
     pub(super) is_compared: bool,
     /// The first sequence that is not removed.
@@ -85,7 +92,7 @@ pub(super) struct Sequences<'a> {
     /// The key of that origin.
     origin_key: Option<StreamKey>,
     /// The number of deliveries of each message that was redelivered and is not acknowledged.
-    deliveries: BTreeMap<u64, u64>,
+    pub(super) deliveries: BTreeMap<u64, u64>,
 }
 
 impl<'a> Sequences<'a> {
@@ -160,46 +167,10 @@ impl<'a> Sequences<'a> {
         entries.fold(self.last_lost, u64::saturating_add)
     }
 
-    /// Returns the number of log entries with which a range begins.
-    pub(super) fn leading_log_entries(&self, range: &RangeInclusive<u64>) -> u64 {
-        let start = *range.start();
-        if !matches!(self.at(start), SequenceContent::InLog(_) | SequenceContent::WithRival(..)) {
-            return 0;
-        }
-        let last = match self.replica {
-            Some(own) => stream_content::last_seq_with_log(own),
-            // Lost messages stand between these entries and those of the rivals.
-            None if start <= self.last_in_log && self.last_in_log < self.last_lost => {
-                self.last_in_log
-            }
-            None => self.last_with_rivals(),
-        };
-        last.min(*range.end()).saturating_sub(start) + 1
-    }
-
     /// Returns whether the stream has a message in a range.
     pub(super) fn has_any(&self, range: &RangeInclusive<u64>) -> bool {
         let next = self.stream.store().iter_from(*range.start()).next();
         next.is_some_and(|message| range.contains(&message.seq))
-    }
-
-    /// Returns the number of stored messages in a range that begins with removed ones or ends with lost ones,
-    /// up to [`MAX_SCANNED`].
-    pub(super) fn stored_among_gone(&self, range: &RangeInclusive<u64>) -> usize {
-        if *range.start() >= self.first && !matches!(self.at(*range.end()), SequenceContent::Lost) {
-            return 0;
-        }
-        let stored = self.stream.store().iter_from(*range.start()).take(MAX_SCANNED);
-        stored.take_while(|message| range.contains(&message.seq)).count()
-    }
-
-    /// Returns whether it is a mirror that lacks a message among the first [`MAX_SCANNED`] of a range,
-    /// although it has earlier and later ones.
-    pub(super) fn is_mirror_with_gap(&self, range: &RangeInclusive<u64>) -> bool {
-        let start = self.first.max(*range.start());
-        let stored = self.stream.store().iter_from(start).take(MAX_SCANNED);
-        self.origin.is_some()
-            && stored.zip(start..=*range.end()).any(|(message, seq)| message.seq != seq)
     }
 
     /// Returns whether the stream has had every sequence from 1 on.
@@ -213,58 +184,146 @@ impl<'a> Sequences<'a> {
         if self.origin.is_some() { "not here" } else { "removed" }
     }
 
-    /// Returns the harmed messages from a sequence on, if they are few enough to keep a cell each.
-    pub(super) fn few_harmed(&self, first: u64) -> Vec<u64> {
-        let harmed = self.harm.first_within(&(first..=last_seq(self.stream)), MAX_KEPT_HARM + 1);
-        if harmed.len() > MAX_KEPT_HARM { Vec::new() } else { harmed }
+    /// Returns the first sequence with harm, unless that was lost and is in use again.
+    pub(super) fn first_harmed(&self) -> Option<u64> {
+        let marked = self.harm.first_within(&(1..=last_seq(self.stream)), 1).pop();
+        let lost = self.lost.keys().copied().find(|seq| *seq > self.last_in_log);
+        marked.or(lost)
     }
 
-    /// Returns the first stored messages for which a consumer waits for an ack, and in a work queue also the
-    /// next ones to be delivered.
-    pub(super) fn in_progress(&self) -> Vec<u64> {
+    /// Returns the best replica of each consumer that has a lane.
+    fn consumers(&self) -> impl Iterator<Item = &'a Consumer> {
+        let all = consumers_in_use(self.cx.consumers, self.owner).into_iter();
+        all.filter(|it| has_lane(it)).filter_map(|it| Some(it.best()?.consumer))
+    }
+
+    /// Returns the oldest stored message for which a consumer waits for an ack.
+    pub(super) fn oldest_unacked(&self) -> Option<u64> {
+        let oldest = |consumer: &Consumer| {
+            let mut pending = consumer.pending().take(MAX_UNACKED).map(|it| it.sseq);
+            pending.find(|seq| self.stream.store().get(*seq).is_some())
+        };
+        self.consumers().filter_map(oldest).min()
+    }
+
+    /// Returns the sequences at which the states in its lanes change, in order: after each ack floor, and at
+    /// each pointer.
+    pub(super) fn lane_edges(&self) -> BTreeSet<u64> {
+        let edges = |consumer: &Consumer| {
+            let next = consumer.next_delivery(self.stream.store());
+            let pending = consumer.pending().next().map(|it| it.sseq);
+            [pending, next, Some(consumer.next_sequence())]
+        };
+        self.consumers().flat_map(edges).flatten().collect()
+    }
+
+    /// Returns the oldest message that a consumer has yet to finish, or that waits in a work queue. If the
+    /// stream or replica lacks later ones, its last message counts too.
+    pub(super) fn awaited_from(&self) -> Option<u64> {
         let store = self.stream.store();
         let is_queue = self.stream.config().retention == Retention::WorkQueue;
-        let mut seqs = Vec::new();
-        for best in
-            consumers_in_use(self.cx.consumers, self.owner).iter().filter_map(|it| it.best())
-        {
-            let pending = best.consumer.pending().take(MAX_UNACKED).map(|it| it.sseq);
-            seqs.extend(pending.filter(|seq| store.get(*seq).is_some()));
-            if is_queue {
-                let next = store.iter_from(best.consumer.next_sequence()).take(EDGE_MESSAGES);
-                seqs.extend(next.map(|message| message.seq));
-            }
-        }
-        seqs
+        let queued = store.first().map(|it| it.seq).filter(|_| is_queue);
+        let next = self.consumers().filter_map(|it| it.next_delivery(store));
+        let own = store.last_seq();
+        let is_behind = self.last_with_rivals() > own || self.is_behind_origin();
+        next.chain(queued).chain(self.oldest_unacked()).chain(is_behind.then_some(own)).min()
     }
 
-    /// Returns the sequences on both sides of the bookmark of each consumer with a lane.
-    pub(super) fn around_bookmarks(&self) -> Vec<u64> {
-        let consumers = consumers_in_use(self.cx.consumers, self.owner);
-        let with_lanes = consumers.iter().filter(|it| has_lane(it)).filter_map(|it| it.best());
-        let bookmarks = with_lanes.filter_map(|it| it.consumer.next_delivery(self.stream.store()));
-        bookmarks.flat_map(|next| [next.saturating_sub(1), next]).collect()
+    fn is_behind_origin(&self) -> bool {
+        self.origin.is_some_and(|(flow, _)| flow.behind() > 0)
+    }
+
+    /// Returns the next sequence at which its state may differ from that at this one. It reads none of the
+    /// messages between them.
+    pub(super) fn next_change(&self, seq: u64) -> u64 {
+        let after = |last: u64| last.saturating_add(1);
+        let replicas = self.owner.replicas.iter().filter(|_| self.replica.is_some());
+        let others = replicas.map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
+        let mut changes = vec![self.first, after(self.last_in_log), after(self.last_lost)];
+        for store in others.chain([self.stream]).map(Stream::store) {
+            changes.push(after(store.last_seq()));
+            changes.extend(match store.end_of_run(seq) {
+                Some(end) => Some(after(end)),
+                None => store.iter_from(seq).next().map(|it| it.seq),
+            });
+        }
+        changes.extend(self.replica.map(|it| after(stream_content::last_seq_with_log(it))));
+        changes.extend(self.lost.range(seq..).next().map(|(lost, _)| *lost));
+        let mut last = self.last_lost;
+        for rival in &self.rivals {
+            last = last.saturating_add(entries_in_log(rival));
+            changes.push(after(last));
+        }
+        changes.extend(self.harm.next_change(seq));
+        let origin_harm = self.origin_key.as_ref().map(|key| self.cx.world().harm_in(key));
+        changes.extend(origin_harm.and_then(|harm| harm.next_change(seq)));
+        changes.into_iter().filter(|change| *change > seq).min().unwrap_or(u64::MAX)
+    }
+
+    /// Returns the kind of cell that the run at a sequence has; none if nothing is there.
+    pub(super) fn kind_at(&self, seq: u64) -> Option<CellKind> {
+        // A mirror with a filter expects only some messages of its origin's run.
+        let is_in_origin = self.origin.is_some_and(|(_, origin)| origin.store().get(seq).is_some());
+        let is_ahead = seq > self.last_with_rivals() && is_in_origin && self.is_behind_origin();
+        self.at(seq).kind().or(is_ahead.then_some(CellKind::Expected))
+    }
+
+    /// Returns whether a sequence has neither a message nor harm.
+    pub(super) fn is_void(&self, seq: u64) -> bool {
+        self.kind_at(seq).is_none_or(|kind| kind == CellKind::Gap) && self.harm_at(seq).is_none()
+    }
+
+    /// Returns the leader without a majority whose log entry has this place.
+    pub(super) fn rival_at(&self, seq: u64) -> Option<ProcId> {
+        match self.at(seq) {
+            SequenceContent::WithRival(server, _) => Some(server),
+            _ => None,
+        }
+    }
+
+    /// Returns the words for the log that has the entry in this place.
+    pub(super) fn log_name(&self, seq: u64) -> String {
+        if let Some(server) = self.rival_at(seq) {
+            return format!("only in {}'s log", self.cx.world().short_name(server));
+        }
+        let reaches_it = |it: &&Replica<'_>| stream_content::last_seq_with_log(it) >= seq;
+        let is_alone = self.owner.replicas.iter().filter(reaches_it).count() < 2
+            || !rivals(self.owner).is_empty();
+        match self.replica {
+            Some(_) if is_alone => "only in its log",
+            Some(_) => "in its log",
+            None => "in a log",
+        }
+        .to_owned()
+    }
+
+    /// Returns the icon of the message that is stored under a sequence, or is in a log there.
+    pub(super) fn motif_at(&self, seq: u64) -> Option<Motif> {
+        let key = self.owner.key();
+        match self.at(seq) {
+            SequenceContent::Stored(it) => {
+                self.cx.paint(&key, Some(seq), &it.subject, &it.payload).motif
+            }
+            SequenceContent::InLog(Some(it)) | SequenceContent::WithRival(_, Some(it)) => {
+                self.cx.paint(&key, None, &it.subject, &it.payload).motif
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the place in a picture of the chunk that has or had this sequence.
+    pub(super) fn strip_at(&self, seq: u64) -> Option<Strip> {
+        pictures::strip_at(self.cx, self.owner, self.contents?, seq)
+    }
+
+    /// Returns the width of that strip on a cell of this height.
+    pub(super) fn strip_width(&self, seq: u64, height: f64) -> Option<f64> {
+        self.strip_at(seq)?.width(height)
     }
 
     /// Returns whether it is shown as a bucket or store.
     pub(super) const fn is_bucket(&self) -> bool {
         self.contents.is_some()
-    }
-
-    /// Returns the last messages of a mirror or a replica that lacks later ones. The first entry of that
-    /// replica's log follows them.
-    pub(super) fn before_lag(&self) -> Vec<u64> {
-        let own = last_seq(self.stream);
-        let replicas = if self.replica.is_some() { &self.owner.replicas[..] } else { &[] };
-        let mut others =
-            replicas.iter().map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
-        if others.all(|other| last_seq(other) <= own) {
-            return Vec::new();
-        }
-        let count = if self.replica.is_some() { 1 } else { EDGE_MESSAGES };
-        let last = self.stream.store().iter_back_from(u64::MAX).take(count);
-        let in_log = self.replica.filter(|it| entries_in_log(it) > 0).map(|_| own + 1);
-        last.map(|message| message.seq).chain(in_log).collect()
     }
 
     /// Returns whether it is a mirror that will never get a sequence. That harm counts in the origin, and
@@ -315,12 +374,6 @@ impl<'a> Sequences<'a> {
     /// Returns the sequences of lost messages that the stream has given to other messages since.
     pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
         self.lost.range(..=self.last_in_log).map(|(seq, _)| *seq)
-    }
-
-    /// Returns the newest message if it has the sequence of a lost one, and further lost ones follow it.
-    pub(super) fn newest_among_lost(&self) -> Option<u64> {
-        let newest = last_seq(self.stream);
-        (self.lost.contains_key(&newest) && newest < self.last_lost).then_some(newest)
     }
 
     /// Returns what the stream has at a sequence.
@@ -383,170 +436,6 @@ impl<'a> Sequences<'a> {
         let is_in_flight = flow.state == FlowState::CatchingUp && !flow.is_cut_off(self.cx.world());
         let is_expected = matches!(status, MessageStatus::Waiting(_));
         is_expected.then_some(SequenceContent::Expected { is_in_flight })
-    }
-
-    /// Returns all words for the cell of a sequence; none if it has only its number.
-    pub(super) fn words(&self, seq: u64, has_room_for_notes: bool) -> Option<CellWords> {
-        let Self { cx, owner, .. } = *self;
-        let with_title =
-            |title: &str| CellWords { title: title.to_owned(), ..CellWords::numbered(seq) };
-        let words = match self.at(seq) {
-            SequenceContent::Stored(message) => self.stored_words(message, has_room_for_notes),
-            SequenceContent::InLog(message) if self.replica.is_some() => {
-                let reaches_it = |it: &&Replica<'_>| stream_content::last_seq_with_log(it) >= seq;
-                let is_alone = owner.replicas.iter().filter(reaches_it).count() < 2
-                    || !rivals(owner).is_empty();
-                let heading = if is_alone { "only in its log" } else { "in its log" };
-                self.without_sequence(heading.to_owned(), message)
-            }
-            SequenceContent::WithRival(server, message) => {
-                let server = cx.world().short_name(server);
-                self.without_sequence(format!("only in {server}'s log"), message)
-            }
-            SequenceContent::Missing => with_title("missing"),
-            SequenceContent::Missed => CellWords::numbered(seq),
-            SequenceContent::InLog(message) => {
-                let words = message.map(|it| self.describe(seq, &it.subject, &it.payload));
-                CellWords {
-                    note: Some("in a log".to_owned()),
-                    ..words.unwrap_or_else(|| with_title(""))
-                }
-            }
-            SequenceContent::Lost | SequenceContent::Removed => {
-                self.gone_words(seq, self.harm_at(seq)?)
-            }
-            // In a single line, these words would push the stored messages out of view.
-            SequenceContent::Expected { .. } if !has_room_for_notes => return None,
-            SequenceContent::Expected { is_in_flight: true } => with_title("on its way"),
-            SequenceContent::Expected { is_in_flight: false } => with_title("not copied"),
-            SequenceContent::Nothing => return None,
-        };
-        Some(CellWords { harm: self.harm_at(seq).map(Count::state), ..words })
-    }
-
-    fn stored_words(&self, message: &StoredMessage, has_room_for_notes: bool) -> CellWords {
-        let Self { cx, owner, .. } = *self;
-        let seq = message.seq;
-        let is_brief = cx.follows_one_flow();
-        let has_relation = has_room_for_notes && !is_brief;
-        let relation =
-            || if has_relation { cell_notes::relation(cx, owner, message) } else { None };
-        let mut words = self.describe(seq, &message.subject, &message.payload);
-        match self.contents {
-            Some(contents) => contents.explain(seq, &mut words),
-            None => words.note = self.redelivery_note(seq).or_else(relation),
-        }
-        words.note = self.damage_note(seq).or(words.note);
-        // In a stream with sources, the subject may show a transform.
-        let is_quiet = cx.is_figure && owner.config().is_some_and(|it| it.sources.is_empty());
-        let is_implied = (self.is_compared || is_quiet) && self.stream.store().num_subjects() == 1;
-        // One subject is enough to show what a source's transform or filter does.
-        let is_example =
-            seq == self.stream.store().last_seq() && !self.stream.config().sources.is_empty();
-        let is_needless = (cx.is_presented || is_implied) && !self.is_subject_decisive();
-        if (is_needless || (is_brief && !is_example))
-            && self.contents.is_none()
-            && !message.payload.is_empty()
-        {
-            words.title.clear();
-        }
-        words
-    }
-
-    /// Returns whether a filter or a transform looks at the subjects of the stream's messages.
-    fn is_subject_decisive(&self) -> bool {
-        let Self { cx, owner, .. } = *self;
-        let config = self.stream.config();
-        let mut flows =
-            cx.flows.iter().filter(|it| it.has_origin(owner) || it.has_destination(owner));
-        let has_filter = |consumer: &&ConsumerView<'_>| {
-            let filters = consumer.config().into_iter().flat_map(|it| it.filters());
-            let filters: Vec<&str> = filters.collect();
-            has_lane(consumer) && !filters.is_empty() && config.subjects != filters
-        };
-        config.subject_transform.is_some()
-            || flows.any(|flow| flow.describe_filter().is_some())
-            || consumers_in_use(cx.consumers, owner).iter().any(has_filter)
-    }
-
-    /// Returns the words for a harmed message that is no longer stored.
-    fn gone_words(&self, seq: u64, harm: Count) -> CellWords {
-        let mut words = CellWords::numbered(seq);
-        // Streams are compared for their rules, so the reason matters more than the payload.
-        if self.is_compared && harm == Count::RemovedUnread {
-            words.note = self.removal_label(seq);
-        }
-        if words.note.is_none() {
-            let tracked = self.cx.world().tracked_at(&self.owner.key(), seq, Time::MAX);
-            words.detail = tracked.map(|(_, it)| payload(&it.excerpt)).unwrap_or_default();
-        }
-        // The names of these harms do not say that the message is gone.
-        if !Cell::means_gone(harm) {
-            "removed".clone_into(&mut words.title);
-        }
-        words
-    }
-
-    /// Returns the words for the outline of a message that was removed without harm, if its reason is known.
-    /// A bucket has no outlines, because it removes a message with nearly every write.
-    pub(super) fn outline_words(&self, seq: u64) -> Option<CellWords> {
-        if self.contents.is_some()
-            || !matches!(self.at(seq), SequenceContent::Removed)
-            || self.harm_at(seq).is_some()
-        {
-            return None;
-        }
-        let reason = self.removal_label(seq)?;
-        Some(CellWords {
-            number: format!("#{seq} removed"),
-            note: Some(reason),
-            is_outline: true,
-            ..CellWords::default()
-        })
-    }
-
-    /// Returns why the stream removed a message; none if that is not recorded.
-    fn removal_label(&self, seq: u64) -> Option<String> {
-        let world = self.cx.world();
-        let stream = self.owner.key();
-        let (id, tracked) = world.tracked_at(&stream, seq, Time::MAX)?;
-        let removed = tracked.placement(&stream, id)?.removal.as_deref()?;
-        // An earlier stream of the same name may have used this sequence.
-        if removed.moment.at < world.stream_log(&stream)?.created {
-            return None;
-        }
-        Some(removal::label(removed.cause).to_owned())
-    }
-
-    /// Returns the words for a log entry, which gets its sequence only when it is stored.
-    fn without_sequence(&self, heading: String, message: Option<&Message>) -> CellWords {
-        let detail = message.map(|it| self.describe(0, &it.subject, &it.payload).detail);
-        CellWords { number: heading, detail: detail.unwrap_or_default(), ..CellWords::default() }
-    }
-
-    fn describe(&self, seq: u64, subject: &str, bytes: &[u8]) -> CellWords {
-        match self.contents {
-            Some(_) => describe(seq, subject, bytes),
-            None => describe_plainly(seq, subject, bytes),
-        }
-    }
-
-    /// Returns the words that even a narrow cell shows: for harm, damage or a redelivery.
-    pub(super) fn trouble_words(&self, seq: u64) -> Option<CellWords> {
-        if let Some(harm) = self.harm_at(seq) {
-            return Some(CellWords { harm: Some(harm.state()), ..CellWords::numbered(seq) });
-        }
-        let note = self.damage_note(seq).or_else(|| self.redelivery_note(seq))?;
-        Some(CellWords { note: Some(note), ..CellWords::numbered(seq) })
-    }
-
-    fn damage_note(&self, seq: u64) -> Option<String> {
-        stream_content::is_damaged(self.replica?.stream, seq).then(|| "damaged".to_owned())
-    }
-
-    fn redelivery_note(&self, seq: u64) -> Option<String> {
-        stream_content::get(self.stream, seq)?;
-        Some(format!("delivered {}×", self.deliveries.get(&seq)?))
     }
 }
 

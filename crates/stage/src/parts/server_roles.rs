@@ -126,7 +126,7 @@ fn add_words(role: Option<Detail>, details: &[Detail], row: Rect, hex: &mut Serv
 }
 
 /// Returns whether a server has working links to so few others that they are no majority of its cluster.
-fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> bool {
+pub(super) fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> bool {
     let out_of_reach =
         world.processes_of(cluster).filter(|it| world.is_cut_off(server, *it)).count();
     2 * out_of_reach >= world.processes_of(cluster).count()

@@ -20,43 +20,43 @@ pub(super) fn cell(
     rect: Rect,
 ) -> Option<Cell> {
     let content = sequences.at(seq);
-    let (kind, description) = match content {
+    let kind = match content {
+        SequenceContent::Stored(message) if is_tombstone(message) => CellKind::Tombstone,
+        _ => content.kind()?,
+    };
+    let description = match content {
         SequenceContent::Stored(message) => {
-            let kind = if is_tombstone(message) { CellKind::Tombstone } else { CellKind::Live };
-            (kind, format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte")))
+            &format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte"))
         }
-        SequenceContent::Removed => (CellKind::Gap, "removed".to_owned()),
-        SequenceContent::Missed => (CellKind::Gap, "never copied".to_owned()),
-        SequenceContent::InLog(_) => (CellKind::Appended, "not stored yet".to_owned()),
-        SequenceContent::WithRival(..) => (CellKind::Appended, String::new()),
-        SequenceContent::Missing => (CellKind::Missing, "missing".to_owned()),
-        SequenceContent::Lost => (CellKind::Lost, "acknowledged".to_owned()),
-        SequenceContent::Expected { .. } => (CellKind::Expected, "not copied yet".to_owned()),
-        SequenceContent::Nothing => return None,
+        SequenceContent::Removed | SequenceContent::Nothing => "removed",
+        SequenceContent::Missed => "never copied",
+        SequenceContent::InLog(_) | SequenceContent::WithRival(..) => "not stored yet",
+        SequenceContent::Missing => "missing",
+        SequenceContent::Lost => "acknowledged",
+        SequenceContent::Expected { .. } => "not copied yet",
     };
     let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
     cell.a11y = format!("sequence {seq}, {description}");
     cell.harm = sequences.harm_at(seq);
     match content {
         SequenceContent::Stored(it) => {
-            let (tone, topic) =
-                cx.tint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
-            cell.tone = tone;
-            cell.topic = Some(topic);
+            let paint = cx.paint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
+            cell.tone = paint.tone;
+            cell.topic = Some(paint.topic);
         }
         SequenceContent::InLog(Some(it)) | SequenceContent::WithRival(_, Some(it)) => {
             // A mirror's message has the colour that it has in the origin.
             let mirror = cx.flows_into(sequences.owner).find(|flow| flow.is_mirror());
             let origin = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
             let key = origin.unwrap_or(sequences.owner).key();
-            (cell.tone, _) = cx.tint(&key, origin.map(|_| seq), &it.subject, &it.payload);
+            cell.tone = cx.paint(&key, origin.map(|_| seq), &it.subject, &it.payload).tone;
         }
         _ => {}
     }
     cell.label.tone = match kind {
         _ if cell.harm.is_some() => Tone::Fault,
-        CellKind::Gap | CellKind::Expected => Tone::Faint,
-        CellKind::Missing => Tone::Deliver,
+        CellKind::Gap => Tone::Faint,
+        CellKind::Expected | CellKind::Missing => Tone::Deliver,
         _ if cell.tone == Tone::Edge => Tone::Text,
         _ => cell.tone,
     };
@@ -94,6 +94,7 @@ pub(super) fn plain_cell(
         kind,
         harm: None,
         label: centred(seq.to_string(), rect, TextStyle::Mono, Tone::Text),
+        face: None,
         content: Vec::new(),
         note: None,
         differs: false,

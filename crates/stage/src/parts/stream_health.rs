@@ -27,7 +27,7 @@ pub(super) fn is_offline(stream: &StreamView<'_>) -> bool {
 pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> {
     if is_offline(stream) {
         let long = match stream.replicas.as_slice() {
-            [only] => format!("only on {}, which is down", names.name(only.server)),
+            [only] => format!("its server {} is down", names.world().short_name(only.server)),
             _ => "all replicas down".to_owned(),
         };
         return vec![long, "down".to_owned()];
@@ -40,7 +40,16 @@ pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> 
     match rivals(stream).len() {
         // This comes first, because a leader that has just lost its majority still believes that it leads.
         0 if total > 1 && voters * 2 <= total => {
-            let long = format!("no majority: {voters} of {}", count(total as u64, "server"));
+            // A server that has lost its disk still counts as one of the stream's.
+            let wanted = stream.config().map_or(0, |config| config.num_replicas.max(0) as usize);
+            let long = match wanted.saturating_sub(total) as u64 {
+                0 => format!("no majority: {voters} of {}", count(total as u64, "server")),
+                lost => format!(
+                    "no majority: {} down, {} missing",
+                    total - voters,
+                    count(lost, "replica")
+                ),
+            };
             vec![long, "no majority".to_owned(), "no leader".to_owned()]
         }
         0 if stream.leader().is_some() => Vec::new(),

@@ -20,9 +20,9 @@ const MIN_STATUS_WIDTH: f64 = 62.0;
 const MIN_CELLS_WIDTH: f64 = 90.0;
 
 /// Fills the line of a stream. Returns its state for screen readers, each part after a comma.
-pub(super) fn fill(
-    cx: StageContext<'_>,
-    sequences: &Sequences<'_>,
+pub(super) fn fill<'a>(
+    cx: StageContext<'a>,
+    sequences: &'a Sequences<'a>,
     contents: Option<&Contents>,
     stream_row: &mut StreamRow,
 ) -> String {

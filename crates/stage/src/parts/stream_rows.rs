@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_model::{CellKind, Label, Pill, Point, Rect, StreamRow, TextStyle, Tone};
+use windtunnel_model::{CellKind, Label, Pill, Point, Rect, Scale, StreamRow, TextStyle, Tone};
 use windtunnel_query::copies::flow::Flow;
 use windtunnel_query::stores::files;
 use windtunnel_query::streams::stream_content;
@@ -18,7 +18,9 @@ use super::places::AppPlace;
 use super::sequences::Sequences;
 use super::stream_health::is_offline;
 use super::token_row::TokenSize;
-use super::{cards, cells, consumers, copy_status, divergence, replica_rows, stream_line};
+use super::{
+    cards, cells, consumers, copy_status, divergence, message_ids, replica_rows, stream_line,
+};
 use crate::layout::labels::{LabelPlacer, centred, fit, fit_name, in_row};
 use crate::layout::{StreamRowPlace, cells_height};
 
@@ -39,6 +41,7 @@ pub(super) fn draw(
         let place = &cx.layout.clusters[stream.cluster].stream_rows[slot];
         let contents = contents.iter().find(|it| it.cluster == stream.cluster && it.slot == slot);
         let mut stream_row = stream_row(cx, stream, place, contents);
+        message_ids::add(cx, stream, place, &mut stream_row);
         consumers::add_lanes(cx, stream, place, apps, &mut stream_row);
         placer.take(place.lanes.rect);
         placer.take(stream_row.rect);
@@ -189,7 +192,10 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
         token_side: cx.tokens_in(stream).map(TokenSize::side),
         replicas: Vec::new(),
         range_labels: Vec::new(),
-        harm_ranges: Vec::new(),
+        lost_plate: None,
+        scale: Scale::Cards,
+        bars: Vec::new(),
+        ids: Vec::new(),
         columns: Vec::new(),
         statuses: Vec::new(),
         lane_places: Vec::new(),
@@ -232,7 +238,7 @@ fn relatives<'a>(
             || mirrors_of_same.iter().any(|flow| flow.has_destination(other))
             || promoted.any(|it| (it.cluster, it.name) == (other.cluster, other.name))
     };
-    let columns = |it: &StreamRowPlace| (it.rect.x, it.rect.w, it.cells_height, it.is_line);
+    let columns = |it: &StreamRowPlace| (it.rect.w, it.cells_height, it.is_line);
     let others = cx.placed.iter().filter(|it| {
         (it.stream.cluster, it.stream.name) != (own.cluster, own.name)
             && columns(&cx.layout.clusters[it.stream.cluster].stream_rows[it.slot])

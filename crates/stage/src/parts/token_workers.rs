@@ -7,11 +7,14 @@ use std::sync::Arc;
 use windtunnel_engine::client::Task;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_model::{AppPill, ChipLook, Point, Rect, StreamRow, TextStyle, TimerLook, Tone};
+use windtunnel_model::{
+    AppPill, ChipLook, Column, Point, Rect, StreamRow, TextStyle, TimerLook, Tone,
+};
 use windtunnel_query::Entity;
 use windtunnel_query::apps::holding::Holding;
 
 use super::context::StageContext;
+use super::pieces::CELL_GAP;
 use super::places::AppPlace;
 use super::token_row::{self, TokenSize};
 use crate::layout::Layout;
@@ -20,6 +23,8 @@ use crate::layout::labels::{fit, in_row};
 /// The space around the tokens of a card.
 const PAD: f64 = 8.0;
 const TOKEN_GAP: f64 = 3.0;
+/// The width of a token with a number of two digits, on a low card.
+const MIN_TOKEN_SIDE: f64 = 17.0;
 /// The distance of an arrow from the ends of its card at which the card moves.
 const ARROW_MARGIN: f64 = 12.0;
 
@@ -102,7 +107,10 @@ fn message_x(
     {
         return Some(column.rect.centre().x);
     }
-    Some(lane.pointer?.x - size.pitch / 2.0)
+    let is_before = |column: &&Column| lane.pointer.is_some_and(|it| column.rect.x < it.x);
+    let previous =
+        stream_row.columns.iter().rfind(is_before).map_or(size.pitch, |it| it.rect.w + CELL_GAP);
+    Some(lane.pointer?.x - previous.min(size.pitch) / 2.0)
 }
 
 /// Adds a worker's tasks at the right of its card, the current one first, and the number of those that do not
@@ -115,7 +123,7 @@ pub(super) fn add_tasks(
     card: &mut AppPill,
 ) {
     let rect = card.rect;
-    let side = size.side().min(rect.h - 2.0 * TOKEN_GAP);
+    let side = size.side().min(0.66 * rect.h).max(MIN_TOKEN_SIDE);
     let pitch = side + TOKEN_GAP;
     let right = rect.right() - PAD.min((rect.h - side) / 2.0);
     let room = right - card.name.rect().right();
@@ -131,7 +139,7 @@ pub(super) fn add_tasks(
     let jetstream = cx.world().jetstream_of(place.process);
     for (n, task) in tasks.iter().take(shown.unwrap_or(0)).enumerate() {
         let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
-        let (tone, _) = cx.tint(&stream, Some(task.seq), &task.subject, &[]);
+        let paint = cx.paint(&stream, Some(task.seq), &task.subject, &[]);
         let look = match n {
             // A crashed worker no longer has its tasks.
             _ if card.state == ProcState::Down => ChipLook::Dashed,
@@ -139,7 +147,7 @@ pub(super) fn add_tasks(
             _ => ChipLook::Pale,
         };
         let at = Point::new(left + n as f64 * pitch + side / 2.0, rect.centre().y);
-        card.chips.push(token_row::chip(at, side, Some(task.seq), tone, look));
+        card.chips.push(token_row::chip(at, side, Some(task.seq), &paint, look));
     }
     if let Some(shown) = shown.filter(|shown| *shown < tasks.len()) {
         let x = left + shown as f64 * pitch - 1.0;

@@ -62,7 +62,7 @@ impl Scene {
     pub(super) fn from_file(file: &str) -> Self {
         let playground = read_lesson(file);
         let mut scene = Self::new(playground.initial_world().unwrap());
-        scene.slots.draw = playground.draw;
+        scene.slots.draw = playground.draw.clone();
         if playground.draw.servers {
             scene.slots.unfolding = Unfolding::Always;
         }

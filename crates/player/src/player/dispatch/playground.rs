@@ -15,7 +15,7 @@ use crate::player::runner::modes::Mode;
 impl Player {
     /// Configures the player for a playground, which begins in real time.
     pub(in crate::player) fn set_playground(&mut self, playground: Arc<Lesson>) {
-        self.view.set_draw_options(playground.draw);
+        self.view.set_draw_options(&playground.draw);
         if let Some(controls) = playground.playground_controls() {
             self.view.offered = controls.main_inputs(self.playback.timeline.history().start());
         }

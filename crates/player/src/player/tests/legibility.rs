@@ -75,6 +75,9 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
         for row in &stream_row.replicas {
             labels.extend(row.range_labels.iter().chain(&row.remark).map(|it| (it, row.rect)));
         }
+        let bars = stream_row.bars.iter().chain(stream_row.replicas.iter().flat_map(|it| &it.bars));
+        labels.extend(bars.filter_map(|bar| Some((bar.label.as_ref()?, bar.rect))));
+        labels.extend(stream_row.ids.iter().map(|mark| (&mark.label, mark.rect)));
         for cell in stream_row.all_cells() {
             let w = cell.rect.right().min(stream_row.rect.right()) - cell.rect.x;
             let room = Rect { w, ..cell.rect };

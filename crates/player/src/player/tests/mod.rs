@@ -7,6 +7,7 @@ mod buckets;
 mod chart;
 mod choices;
 mod consumer_lanes;
+mod cures;
 mod diagnoses;
 mod elections;
 mod failover;
@@ -49,6 +50,7 @@ mod true_figures;
 mod true_lanes;
 mod true_picture;
 mod true_status_table;
+mod zoom;
 
 use std::ops::Range;
 

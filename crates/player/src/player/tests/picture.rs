@@ -82,7 +82,7 @@ fn a_task_without_an_ack_keeps_its_cell_on_a_small_stage_however_many_come_after
         let tasks = stream_row(&model, "TASKS");
         if tasks.first_seq == 1 {
             assert!(
-                tasks.cells[0].seq == 1 && !tasks.cells[0].content.is_empty(),
+                tasks.cells[0].seq == 1 && tasks.cells[0].label.text.ends_with('1'),
                 "{:?}",
                 tasks.cells
             );

@@ -161,10 +161,10 @@ fn tick_seconds(player: &mut Player, seconds: u32) {
 /// Returns the start page just after a cut in which the mirror has lost a request.
 fn healed_start_page() -> Player {
     let mut player = open_lesson(&start_page::playground().unwrap());
-    player.enter("fault cut us-east eu-west");
+    player.enter("fault cut us-east head-office");
     tick_seconds(&mut player, 24);
     assert!(!player.view_model().playback.can_skip);
-    player.enter("fault heal us-east eu-west");
+    player.enter("fault heal us-east head-office");
     player.finish_work();
     player
 }

@@ -268,7 +268,7 @@ impl Player {
     /// Draws messages as tokens, as if the file asked for that.
     pub(crate) fn draw_tokens(&mut self) {
         let draw = windtunnel_lesson::DrawOptions { tokens: true, ..Default::default() };
-        self.view.set_draw_options(draw);
+        self.view.set_draw_options(&draw);
     }
 
     pub(crate) fn resize(&mut self, width: f64, height: f64) {

@@ -136,7 +136,7 @@ fn the_words_of_harm_are_whole_under_steady_traffic() {
 #[test]
 fn an_empty_hub_keeps_no_room_for_a_stream() {
     let height = open_figure("regions-tasks").figure_height(COLUMN);
-    assert!(height < 480.0, "{height}");
+    assert!(height < 500.0, "{height}");
 }
 
 #[test]

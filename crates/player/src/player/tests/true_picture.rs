@@ -4,7 +4,7 @@
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
-use windtunnel_model::{Cell, CellKind, Label, Tone};
+use windtunnel_model::{Bar, Cell, CellKind, Label};
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;
@@ -13,6 +13,10 @@ use super::*;
 
 /// The number of things that a visitor does.
 const ACTIONS: usize = 8;
+/// The most messages that keep a token among older ones.
+const MAX_KEPT: usize = 4;
+/// The most pixels of another state that a bar covers, for each of its own messages.
+const BAR_ERROR: f64 = 5.0;
 /// The stage on a desktop, and on a phone.
 const SIZES: [(f64, f64); 2] = [(1_060.0, 660.0), (390.0, 380.0)];
 /// Lines that harm the messages of the playgrounds. Those for another playground fail, and change nothing.
@@ -28,16 +32,6 @@ pub(super) const HARMS: [&str; 10] = [
     "nats pub -J orders.new a --count 12",
     "fault corrupt-message us-east/n1",
 ];
-
-/// Returns the numbers of a text such as "#3–12", or "3–12".
-fn parse_range(text: &str) -> Option<std::ops::RangeInclusive<u64>> {
-    if text.starts_with('+') {
-        return None;
-    }
-    let text = text.trim_start_matches('#');
-    let (first, last) = text.split_once('–').unwrap_or((text, text));
-    Some(first.parse().ok()?..=last.parse().ok()?)
-}
 
 fn check_cells(
     world: &World,
@@ -97,64 +91,61 @@ fn origin_has(world: &World, mirror: &StreamView<'_>, seq: u64) -> bool {
     origins.flat_map(|it| &it.replicas).any(|it| it.stream.store().get(seq).is_some())
 }
 
+/// What a row shows of a replica.
+struct Drawn<'a> {
+    cells: &'a [Cell],
+    bars: &'a [Bar],
+    labels: &'a [Label],
+}
+
+/// Checks a bar at its start. At its end, it may cover a few pixels of another state.
+fn check_bar(world: &World, view: &StreamView<'_>, replica: &Replica<'_>, bar: &Bar) -> bool {
+    let store = replica.stream.store();
+    let held = store.iter_from(*bar.seqs.start()).take_while(|it| bar.seqs.contains(&it.seq));
+    let held = held.count() as f64;
+    let length = bar.seqs.clone().count() as f64;
+    let is_mostly =
+        |count: f64| count > 0.0 && (length - count) * bar.rect.w / length <= BAR_ERROR * count;
+    let has_harm = !world.harm_in(&view.key()).first_within(&bar.seqs, 1).is_empty();
+    let number = bar.label.as_ref().and_then(|it| it.text.parse::<u64>().ok());
+    let last = store.iter_back_from(*bar.seqs.end()).next().map(|it| it.seq);
+    let is_true = match bar.kind {
+        CellKind::Live => is_mostly(held),
+        CellKind::Expected => held == 0.0 && origin_has(world, view, *bar.seqs.start()),
+        _ => is_mostly(length - held),
+    };
+    is_true && (!has_harm || bar.harm.is_some()) && number.is_none_or(|it| Some(it) == last)
+}
+
 fn check_replica(
     world: &World,
     view: &StreamView<'_>,
     replica: &Replica<'_>,
-    cells: &[Cell],
-    range_labels: &[Label],
-    harm_ranges: &[Rect],
+    Drawn { cells, bars, labels }: Drawn<'_>,
 ) -> Result<(), String> {
     check_cells(world, view, replica, cells)?;
     let name = view.name;
+    if let Some(bar) = bars.iter().find(|bar| !check_bar(world, view, replica, bar)) {
+        return Err(format!("{name} has the bar {bar:?}"));
+    }
     let store = replica.stream.store();
-    let harm = world.harm_in(&view.key());
-    for [numbers, word] in range_labels.array_windows() {
-        let Some(range) = parse_range(&numbers.text) else { continue };
-        let held = store.iter_from(*range.start()).take_while(|it| range.contains(&it.seq)).count();
-        let is_true = match word.text.as_str() {
-            "removed" => held == 0 && *range.end() <= store.last_seq(),
-            "to copy" => held == 0 && origin_has(world, view, *range.start()),
-            "not copied" | "missing" => held == 0,
-            "with gaps" => held > 0 && held < range.clone().count(),
-            "older" | "more" | "newer" => held > 0 && *range.end() <= store.last_seq(),
-            "not here" => held == 0,
-            "its latest" => held > 0 && *range.end() == store.last_seq(),
-            // The next range of a low row, whose ranges have no words.
-            other if other == "…" || parse_range(other).is_some() => continue,
-            // The badges have the counts of harm, and are checked against the results.
-            _ if word.tone == Tone::Fault => continue,
-            other => {
-                return Err(format!(
-                    "{name} has the range {other:?}, which this test does not know"
-                ));
-            }
-        };
-        let had = *range.start()..=store.last_seq().min(*range.end());
-        if !is_true || !harm.first_within(&had, 1).is_empty() {
-            return Err(format!("{name} says {} {}, and holds {held}", numbers.text, word.text));
-        }
-    }
-    // Red tokens and the "+12" before them add up to the removed messages with harm.
-    if let Some(folded) = range_labels.iter().find_map(|it| it.text.strip_prefix('+')) {
-        let removed = 1..=store.first_seq() - 1;
-        let with_cells = cells.iter().filter(|it| it.harm.is_some() && removed.contains(&it.seq));
-        let shown = folded.parse::<usize>().unwrap() + with_cells.count();
-        let harmed = harm.first_within(&removed, usize::MAX).len();
-        if shown > harmed || (shown < harmed && harm_ranges.len() == 1) {
-            return Err(format!("{name} shows {shown} of {harmed} removed messages with harm"));
-        }
-    }
-    // A range with harm, or without room, need not give its numbers.
-    let has_open_range = !harm_ranges.is_empty() || range_labels.iter().any(|it| it.text == "…");
-    let ranges: Vec<_> = range_labels.iter().filter_map(|it| parse_range(&it.text)).collect();
-    let is_shown = |seq: u64| {
-        cells.iter().any(|it| it.seq == seq) || ranges.iter().any(|it| it.contains(&seq))
+    let is_shown = |seq: &u64| {
+        cells.iter().any(|it| it.seq == *seq) || bars.iter().any(|it| it.seqs.contains(seq))
     };
-    match store.iter_from(0).find(|message| !has_open_range && !is_shown(message.seq)) {
-        Some(message) => Err(format!("{name} leaves out #{}", message.seq)),
-        None => Ok(()),
+    let left_out: Vec<u64> =
+        store.iter_from(0).map(|it| it.seq).filter(|it| !is_shown(it)).collect();
+    let says = |word: &str| labels.iter().any(|it| it.text == word);
+    if says("older") && left_out.is_empty() {
+        return Err(format!("{name} says that it has older messages"));
     }
+    let Some(&newest) = left_out.last() else { return Ok(()) };
+    // Only a few kept messages stand among the older ones, and only the first of those ranges has a word.
+    let among_older = cells.iter().filter(|it| it.seq < newest).count();
+    let has_bar_among_older = bars.iter().any(|it| *it.seqs.end() < newest);
+    if !(says("older") || says("…")) || among_older > MAX_KEPT || has_bar_among_older {
+        return Err(format!("{name} leaves out #{newest}"));
+    }
+    Ok(())
 }
 
 fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
@@ -166,7 +157,8 @@ fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
         if row.cells.is_empty() && (row.card.is_some() || row.line.is_some()) {
             return Ok(());
         }
-        return check_replica(world, &view, best, &row.cells, &row.range_labels, &row.harm_ranges);
+        let drawn = Drawn { cells: &row.cells, bars: &row.bars, labels: &row.range_labels };
+        return check_replica(world, &view, best, drawn);
     }
     for own in &row.replicas {
         let replica = view.replicas.iter().find(|it| it.server == own.server);
@@ -174,7 +166,8 @@ fn check_stream(world: &World, row: &StreamRow) -> Result<(), String> {
             return Err(format!("{name} has the row {own:?}"));
         }
         let Some(replica) = replica else { continue };
-        check_replica(world, &view, replica, &own.cells, &own.range_labels, &own.harm_ranges)?;
+        let drawn = Drawn { cells: &own.cells, bars: &own.bars, labels: &own.range_labels };
+        check_replica(world, &view, replica, drawn)?;
         for cell in &own.cells {
             if row.message_cells().any(|it| it.seq == cell.seq && it.rect.x != cell.rect.x) {
                 return Err(format!("#{} of {name} stands in two columns", cell.seq));
@@ -245,7 +238,7 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn cells_ranges_and_badges_are_true_of_the_streams() {
+fn cells_bars_and_badges_are_true_of_the_streams() {
     let mut shown = Vec::new();
     let mut failures = Vec::new();
     for seed in seeds::chosen_or(0..60) {
@@ -272,28 +265,4 @@ fn the_badges_count_the_tasks_that_were_processed_twice() {
         let shown = check_stage(player.world(), &stage).unwrap();
         assert!(shown.contains(&Count::DoneTwice), "{shown:?}");
     }
-}
-
-#[test]
-fn a_folded_range_tells_what_a_mirror_will_never_get_from_what_is_still_stored() {
-    let text = windtunnel_testing::read_content("figures/mirror-link.md");
-    let mut player = open_lesson(&parse_lesson(&text.replace("draw: tokens\n", "")));
-    player.dispatch(PlayerCommand::SetReducedMotion(true));
-    let (width, height) = (343.0, player.figure_height(343.0));
-    let hints = LayoutHints { width, height, is_figure: true, ..LayoutHints::default() };
-    player.dispatch(PlayerCommand::SetHints(hints));
-    let words = |player: &mut Player| {
-        let stage = player.stage();
-        check_stage(player.world(), &stage).unwrap();
-        let labels = stage.stream_rows.iter().flat_map(|row| &row.range_labels);
-        labels.map(|label| label.text.as_str()).collect::<Vec<_>>().join(" | ")
-    };
-    player.run_ok("nats stream edit ORDERS --max-msgs 4 -f");
-    player.run_ok("fault cut us-east head-office");
-    player.run_ok("nats pub -J order tea --count 12");
-    let while_cut = words(&mut player);
-    assert!(while_cut.contains("not copied") && while_cut.contains(" kept"), "{while_cut}");
-    player.run_ok("fault heal us-east head-office");
-    player.wait(90);
-    assert_contains(&words(&mut player), "with gaps");
 }

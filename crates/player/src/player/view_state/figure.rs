@@ -23,7 +23,7 @@ impl ViewState {
         let views = playback.controls().map_or_else(|| vec![None], |it| it.figure_views());
         let height = |names| {
             let mut slots = Slots::default();
-            slots.draw = playback.playground().map(|it| it.draw).unwrap_or_default();
+            slots.draw = playback.playground().map(|it| it.draw.clone()).unwrap_or_default();
             if slots.draw.servers {
                 slots.unfolding = Unfolding::Always;
             }

@@ -102,14 +102,14 @@ impl ViewState {
         slots.is_guided = lesson.is_some();
         let mut view = Self { slots, rows: DEFAULT_ROWS, ..Self::default() };
         if let Some(lesson) = lesson {
-            view.set_draw_options(lesson.draw);
+            view.set_draw_options(&lesson.draw);
         }
         view
     }
 
     /// Applies what a file asks the stage to draw.
-    pub(super) const fn set_draw_options(&mut self, draw: DrawOptions) {
-        self.slots.draw = draw;
+    pub(super) fn set_draw_options(&mut self, draw: &DrawOptions) {
+        self.slots.draw = draw.clone();
         if draw.servers {
             self.set_unfolding(Unfolding::Always);
         }
@@ -189,7 +189,7 @@ impl ViewState {
     pub(crate) fn fold_like(&mut self, other: &Self) {
         self.unfolding = other.unfolding;
         self.slots.fold_like(&other.slots);
-        self.slots.draw = other.slots.draw;
+        self.slots.draw = other.slots.draw.clone();
         self.stage = Cached::default();
     }
 

@@ -61,7 +61,7 @@ impl ViewState {
             slots.fit(world.topology());
             slots.fold_like(&self.slots);
             slots.unfolding = self.unfolding;
-            slots.draw = self.slots.draw;
+            slots.draw = self.slots.draw.clone();
             slots
         };
         let draw = |world: &World, slots: &mut Slots| {

@@ -1,0 +1,113 @@
+//! A publisher that waits for an ack. It still holds its message, and a ring runs down to its timeout.
+
+use std::ops::Range;
+
+use windtunnel_engine::client::{Activity, Call, Client, Draft};
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::{OutcomeReason, StreamKey};
+use windtunnel_model::{
+    AppPill, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook, Tone,
+};
+
+use super::context::{Paint, StageContext};
+use super::places::AppPlace;
+use super::token_row;
+use crate::layout::labels::LabelPlacer;
+
+/// The width and height of the message, and the radius of the ring.
+const TOKEN_SIZE: f64 = 28.0;
+const RING_RADIUS: f64 = 8.0;
+/// The space around each of them.
+const GAP: f64 = 6.0;
+/// The width of both together.
+const WIDTH: f64 = TOKEN_SIZE + 2.0 * RING_RADIUS + 2.0 * GAP;
+/// The number of an app's latest calls among which its publish is searched.
+const MAX_CALLS: usize = 8;
+
+/// Adds the message and the ring of an app that writes. Their room is kept while it does not wait, so that no
+/// label moves with each publish.
+pub(super) fn add(
+    cx: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    place: &AppPlace,
+    card: &mut AppPill,
+) {
+    let Some(stream) = place.uses.writes.first().filter(|_| place.holding.is_none()) else {
+        return;
+    };
+    let Some(room) = room(cx, placer, place, card) else { return };
+    let world = cx.world();
+    let Some(client) = world.client(place.process).filter(|_| world.is_up(place.process)) else {
+        return;
+    };
+    let Some((message, during)) = open_publish(client) else { return };
+    let key = StreamKey { jetstream: world.jetstream_of(place.process), name: stream.clone() };
+    let tints = cx.tints.borrow();
+    let topic = tints.topic(world, &key, None, &message.subject, message.text.as_bytes());
+    let paint = Paint::new(tints.get(&topic), topic);
+    let y = room.centre().y;
+    let side = TOKEN_SIZE.min(room.h);
+    let token_at = Point::new(room.right() - TOKEN_SIZE / 2.0, y);
+    card.held = Some(token_row::chip(token_at, side, None, &paint, ChipLook::Pale));
+    card.timer = Some(Timer {
+        owner: card.entity.clone(),
+        kind: TimerKind::Timeout,
+        look: TimerLook::Ring,
+        bar: Rect::around(Point::new(room.x + GAP + RING_RADIUS, y), RING_RADIUS),
+        during,
+        text: take_status(client, card, room),
+    });
+}
+
+/// Returns whether an app still waits for an ack that the network has dropped.
+pub(super) fn is_lost(world: &World, app: ProcId) -> bool {
+    let request = world.traffic_of(app).and_then(|it| it.requests.iter().next_back());
+    let is_dropped = request.is_some_and(|it| {
+        matches!(it.reason, Some(OutcomeReason::Dropped { is_answer: true, .. }))
+    });
+    is_dropped && world.is_up(app) && world.client(app).and_then(open_publish).is_some()
+}
+
+/// Returns the message for whose ack a client waits, and the time of that wait.
+fn open_publish(client: &Client) -> Option<(&Draft, Range<Time>)> {
+    let mut calls = client.ops().rev().take(MAX_CALLS).filter(|(_, op)| op.part_of.is_none());
+    calls.find_map(|(_, op)| match &*op.call {
+        Call::JsPublish { message, .. } => Some((message, op.ack_wait()?)),
+        _ => None,
+    })
+}
+
+/// Returns the room beside a card, or else at its right end.
+fn room(
+    cx: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    place: &AppPlace,
+    card: &AppPill,
+) -> Option<Rect> {
+    let region = &cx.layout.clusters[place.cluster];
+    let h = TOKEN_SIZE.min(card.rect.h - 4.0);
+    let at = |x: f64| Rect::new(x, card.rect.centre().y - h / 2.0, WIDTH, h);
+    // The links of an unfolded region pass beside the cards, and so do the arrows to compared streams.
+    let has_free_sides = region.folded && region.stream_rows.iter().all(|it| !it.is_compared);
+    for beside in [at(card.rect.right() + 1.0), at(card.rect.x - WIDTH - GAP)] {
+        let is_clear = region.cards().all(|other| !other.overlaps(&beside));
+        if has_free_sides && is_clear && region.panel.contains(&beside) && placer.try_take(beside) {
+            return Some(beside);
+        }
+    }
+    let inside = at(card.button.as_ref().map_or(card.rect.right(), |it| it.rect.x) - WIDTH - GAP);
+    let mut words = card.words.iter().chain(&card.activity).chain([&card.name]);
+    words.all(|label| label.rect().right() <= inside.x + GAP).then_some(inside)
+}
+
+/// Turns the status line of a built-in publisher into the words of its ring, if they fit.
+fn take_status(client: &Client, card: &mut AppPill, room: Rect) -> Option<Label> {
+    let Some(Activity::Publishing { will_retry, .. }) = client.activity() else { return None };
+    let text = if will_retry { "retries in" } else { "gives up in" };
+    let right = if card.rect.contains(&room) { room.x } else { card.rect.right() };
+    let style = TextStyle::Strong;
+    let status =
+        card.activity.take_if(|it| it.at.x + style.width(&format!("{text} 99 s")) <= right)?;
+    Some(Label { text: text.to_owned(), style, tone: Tone::Deliver, ..status })
+}
