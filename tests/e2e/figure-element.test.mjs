@@ -38,10 +38,9 @@ test("the guide's figure joins its page, and shares a download with one that nam
     "/typo.txt": FILE.replace("--subjects", "--subject"),
     "/spent.txt": FILE.replace(/```controls[\s\S]*/, `\`\`\`controls\n${example("figure-spent")}\`\`\`\n`),
     "/more.txt":
-      FILE.replace("```controls\n", `$&${example("figure-controls")}`).replace(
-        "```captions\n",
-        `$&${example("figure-caption")}`,
-      ) + example("figure-chart"),
+      FILE.replace("topology:\n", `${example("figure-look")}$&`)
+        .replace("```controls\n", `$&${example("figure-controls")}`)
+        .replace("```captions\n", `$&${example("figure-caption")}`) + example("figure-chart"),
   });
   const frame = await frameOf(page);
   await started(frame);
@@ -64,7 +63,7 @@ test("the guide's figure joins its page, and shares a download with one that nam
   await expect(frame.getByText("has seen this ID before").first()).toBeVisible();
   expect(await heightOf(frame)).toBe(height);
 
-  await test.step("the guide's other controls, caption and chart fit into that file", async () => {
+  await test.step("the guide's other controls, caption, chart and icons fit into that file", async () => {
     await page.evaluate(() => {
       document.body.innerHTML = '<wind-tunnel figure src="more.txt"></wind-tunnel>';
     });
@@ -74,6 +73,7 @@ test("the guide's figure joins its page, and shares a download with one that nam
     await expect(more.getByText("Orders waiting").first()).toBeVisible();
     for (let n = 0; n < 3; n++) await button(more, "Publish without an ID").click();
     await expect(more.getByText("orders are waiting").first()).toBeVisible();
+    await expect(more.locator(".cell .face").first()).toBeVisible();
   });
 
   await test.step("its buttons take turns in one place, wait for their press, and end in Start again", async () => {

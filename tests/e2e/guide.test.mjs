@@ -25,6 +25,7 @@ const ELSEWHERE = {
   "figure-spent": "figure-element",
   "figure-caption": "figure-element",
   "figure-chart": "figure-element",
+  "figure-look": "figure-element",
   figures: "figure-element",
   "figure-image": "figure-element",
   "mkdocs-config": "mkdocs",

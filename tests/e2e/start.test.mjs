@@ -11,13 +11,13 @@ test("the start page plays a mirror that can be broken, and fits every window", 
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await visit(page, "./");
 
-  await test.step("orders flow, a region can be killed, and nothing is saved", async () => {
+  await test.step("orders flow, the first click lets a gap grow, and nothing is saved", async () => {
     await expect(page.getByRole("heading", { name: "See JetStream flow. Then break it." })).toBeVisible();
-    await expect(page.locator(".cell.live", { hasText: "#5" }).first()).toBeVisible();
-    await button(page, "Kill us-east").click();
-    await expect(page.locator(".server.down")).toHaveCount(3);
-    await button(page, "Restart us-east").click();
-    await expect(page.locator(".server.down")).toHaveCount(0);
+    await expect(page.locator("#hero-figure .cell.live", { hasText: "16" }).first()).toBeVisible();
+    await button(page, "Cut the link").click();
+    await expect(page.locator("#hero-figure .cell.expected").nth(3)).toBeVisible();
+    await expect(page.locator(".figure__caption")).toContainText("the gap grows");
+    await button(page, "Heal the link").click();
     expect(
       await page.evaluate(() => [localStorage, sessionStorage].flatMap(Object.values).join()),
     ).not.toMatch(/mirror/);

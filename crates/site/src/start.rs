@@ -75,7 +75,7 @@ pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
                 (section("learn", "Learn", "Nine chapters of five minutes. Read them in order, or pick one", &html! {
                     ul .topics {
                         @for (topic, playground) in course::topics().zip(with_topics) {
-                            (card(topic, playground, catalog))
+                            (card(topic, playground, catalog)?)
                         }
                     }
                     (more(others))
@@ -163,13 +163,13 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
 }
 
 /// Draws the card that leads to a topic's chapter. Its lessons and its challenge are folded.
-fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Markup {
+fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Result<Markup> {
     let entries = topic.lessons().chain(topic.challenge()).filter_map(|name| catalog.entry(name));
     let lessons = count(topic.lessons().count() as u64, "lesson");
-    html! {
+    Ok(html! {
         li .topic {
             div .topic__chapter {
-                (topic_pictures::picture(topic.name))
+                (topic_pictures::picture(topic.name, catalog)?)
                 h3 { a href=(page::for_chapter(topic.name)) { (topic.title) } }
                 p { (playground.takeaway) }
             }
@@ -182,7 +182,7 @@ fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Markup {
                 ul { @for entry in entries { li { (lesson_link(entry)) } } }
             }
         }
-    }
+    })
 }
 
 fn lesson_link(entry: &LessonSummary) -> Markup {
