@@ -1,5 +1,5 @@
-//! Objects that have an icon. Each is a picture, and its chunks are strips of it: in the stream, on their way,
-//! and on the card of an app that joins them.
+//! Objects that have an icon. Each is a picture, and its chunks are strips of it: in the stream, on their
+//! way, and on the card of an app that joins them.
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::StreamView;

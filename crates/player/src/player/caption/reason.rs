@@ -58,7 +58,8 @@ pub(super) fn add_reason(caption: &mut Caption, playback: &Playback, failure: &F
 fn missing_reason(caption: &Caption, playback: &Playback, failure: &Failure) -> Option<String> {
     let Some(moment) = playback.current_moment().filter(|it| failure.is_told_by(it)) else {
         let error = failure.error.as_ref()?;
-        return failure.stranded_app.is_none().then(|| format!("Error: {error}"));
+        let error = error.trim_start_matches("nats: ").trim_end_matches('.');
+        return failure.stranded_app.is_none().then(|| format!("Error: {error}."));
     };
     if !matches!(moment.topic()?, Topic::NoResponders | Topic::PublishTimesOut) {
         return None;

@@ -288,9 +288,16 @@ impl Playback {
         while self.timeline.at_head() {
             let inputs = self.presses.poll(&mut self.timeline);
             if inputs.is_empty() {
-                return;
+                break;
             }
             self.apply_inputs(inputs);
+        }
+        // After a pause, no summary tells of the rest of a press, so its last moment explains the failure.
+        if self.playground.is_some()
+            && self.recorder.summary().is_none()
+            && self.timeline.last_failure().is_some_and(|it| it.is_at(self.timeline.cursor()))
+        {
+            self.flush_moments();
         }
     }
 

@@ -212,3 +212,19 @@ fn buttons_share_a_place_only_if_their_conditions_contradict_each_other() {
     assert_eq!(places(["app shop state == up", "app admin state == down"]), 2);
     assert_eq!(places(["stream ORDERS last <= 3", "stream ORDERS last >= 3"]), 2);
 }
+
+#[test]
+fn a_press_that_fails_after_a_pause_is_still_explained() {
+    let mut player = tokens::as_figure(open_figure("objects-digest"), 640.0);
+    playgrounds::press(&mut player, "Delete a chunk", &[]);
+    tokens::pictures(&mut player, 8);
+    playgrounds::press(&mut player, "Download the video", &[]);
+    tokens::pictures(&mut player, 1);
+    player.dispatch(PlayerCommand::Pause);
+    player.dispatch(PlayerCommand::Play);
+    let all = tokens::pictures(&mut player, 6);
+    let mut captions: Vec<String> = all.iter().map(|it| it.caption.text()).collect();
+    captions.dedup();
+    assert!(captions.last().unwrap().contains("does not match"), "{captions:?}");
+    assert!(captions.iter().all(|it| !it.contains("command fails")), "{captions:?}");
+}

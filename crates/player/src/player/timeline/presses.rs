@@ -60,6 +60,11 @@ impl Failure {
         moment.cursor.position <= self.position
     }
 
+    /// Returns whether the press failed at a place.
+    pub(crate) fn is_at(&self, cursor: Cursor) -> bool {
+        self.failed_at == cursor
+    }
+
     /// Returns whether a moment results from the press.
     pub(crate) fn includes(&self, moment: &Moment) -> bool {
         moment.origin.is_some_and(|origin| self.events.contains(&origin))
