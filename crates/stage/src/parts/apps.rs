@@ -208,7 +208,10 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
     let process = place.process;
     let client = world.client(process);
     let tone = client.map_or(Tone::Muted, tone);
-    if let Some(words) = cut_off_words(cx, place).filter(|_| tone != Tone::Fault) {
+    // An error, or the wait for an answer, says more about a call than its cause does.
+    let has_call =
+        tone == Tone::Fault || client.is_some_and(|it| it.app().is_none() && it.open_ops() > 0);
+    if !has_call && let Some(words) = cut_off_words(cx, place) {
         return (words, Tone::Deliver);
     }
     // A subject or an earlier result would make an app in a dead region look healthy.

@@ -37,11 +37,18 @@ pub(super) enum Entry {
         chunks: Vec<Option<u64>>,
     },
     /// Chunks without a meta message.
-    Upload {
-        upload: Upload,
-        /// True while an application adds to them.
-        grows: bool,
-    },
+    Upload { upload: Upload, state: UploadState },
+}
+
+/// The reason why some chunks have no meta message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum UploadState {
+    /// An application is still adding to them.
+    Growing,
+    /// A put has just replaced their meta message, and purges them next.
+    Replaced,
+    /// Nothing is going to complete or remove them.
+    Orphaned,
 }
 
 /// The keys of a bucket or the objects of a store.
@@ -121,7 +128,8 @@ impl Contents {
     /// Returns whether a message is a chunk of an upload that ended without its metadata.
     pub(super) fn is_orphan(&self, seq: u64) -> bool {
         self.entries.iter().any(|entry| {
-            matches!(entry, Entry::Upload { upload, grows: false } if upload.chunks.contains(&seq))
+            matches!(entry, Entry::Upload { upload, state: UploadState::Orphaned }
+                if upload.chunks.contains(&seq))
         })
     }
 }
@@ -171,13 +179,26 @@ fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry>
         object: Box::new(object),
     });
     let uploads = store.orphans.into_iter().map(|upload| {
-        // Chunks that were stored since a running upload began belong to it.
-        let newest = upload.chunks.last().and_then(|seq| get(stream, *seq));
-        let grows = running_upload_start(world)
-            .is_some_and(|began| newest.is_some_and(|it| it.at >= began));
-        Entry::Upload { upload, grows }
+        let state = upload_state(world, stream, &upload);
+        Entry::Upload { upload, state }
     });
     objects.chain(uploads).collect()
+}
+
+fn upload_state(world: &World, stream: &Stream, upload: &Upload) -> UploadState {
+    let newest = upload.chunks.last().and_then(|seq| get(stream, *seq));
+    let Some((began, newest)) = running_upload_start(world).zip(newest) else {
+        return UploadState::Orphaned;
+    };
+    // Chunks that were stored since a running upload began belong to it.
+    if newest.at >= began {
+        return UploadState::Growing;
+    }
+    let has_lost_meta = get(stream, newest.seq + 1).is_none();
+    let has_new_meta = stream.store().last().is_some_and(|it| {
+        it.at >= began && matches!(SubjectKind::parse(&it.subject), Some(SubjectKind::Meta { .. }))
+    });
+    if has_lost_meta && has_new_meta { UploadState::Replaced } else { UploadState::Orphaned }
 }
 
 /// Returns the time at which the upload began that an app is working on, if there is one.

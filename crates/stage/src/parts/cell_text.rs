@@ -186,7 +186,7 @@ impl CellWords {
 
     fn write_beside_token(&self, token: Rect, cell: &mut Cell) {
         let (number, face) =
-            token_row::contents(token, Some(cell.seq), self.motif, cell.label.tone);
+            token_row::contents(token, Some(cell.seq.to_string()), self.motif, cell.label.tone);
         cell.face = face;
         if let Some(number) = number {
             cell.label = number;

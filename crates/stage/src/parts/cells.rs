@@ -239,12 +239,11 @@ impl Painter<'_> {
         Some(token)
     }
 
-    /// Gives a cell without words its number and its icon. A log entry has no number yet.
+    /// Gives a cell without words its icon, above its label.
     fn number(&self, cell: &mut Cell) {
         let motif = self.sequences.motif_at(cell.seq);
-        let is_numbered = cell.label.text == cell.seq.to_string();
-        let seq = is_numbered.then_some(cell.seq);
-        let (label, face) = token_row::contents(cell.rect, seq, motif, cell.label.tone);
+        let text = Some(cell.label.text.clone());
+        let (label, face) = token_row::contents(cell.rect, text, motif, cell.label.tone);
         cell.face = face;
         match label {
             Some(label) => cell.label = label,

@@ -58,10 +58,16 @@ impl<'a> Family<'a> {
         });
         let unacked = self.members.iter().filter_map(|it| it.oldest_unacked()).min();
         // In a figure that runs by itself, old harm would outshine what the reader has just done.
-        let troubled =
-            self.first_troubled.filter(|_| !self.cx.is_figure || !self.has_steady_traffic());
+        let mut troubled = Vec::new();
+        if !self.cx.is_figure || !self.has_steady_traffic() {
+            troubled.extend(self.first_troubled);
+            if !self.has_much_harm() {
+                let all = 1..=self.end;
+                troubled.extend(self.members.iter().flat_map(|it| it.harm.first_within(&all, FEW)));
+            }
+        }
         let mut kept = Vec::new();
-        for seq in [pinned, named, unacked, troubled].into_iter().flatten() {
+        for seq in [pinned, named, unacked].into_iter().flatten().chain(troubled) {
             if (self.oldest..=self.end).contains(&seq) && !kept.contains(&seq) {
                 kept.push(seq);
             }

@@ -143,8 +143,11 @@ impl KeyColumns {
                 side_by_side(key, Rect { w, ..room }, MIN_REVISION_WIDTH..MAX_REVISION_WIDTH)
             }
         };
-        if above.is_none() && places.len() < key.revisions.len() {
-            drawn.words.push(in_row(OLDER.to_owned(), room, room.x, TextStyle::Small, Tone::Muted));
+        let older = in_row(OLDER.to_owned(), room, room.x, TextStyle::Small, Tone::Muted);
+        if places.len() < key.revisions.len()
+            && places.iter().all(|(_, place)| !place.overlaps(&older.rect()))
+        {
+            drawn.words.push(older);
         }
         let tint = &cx.key_paint(&key.name);
         drawn.cells =
@@ -236,15 +239,15 @@ fn below_messages<'a>(key: &'a Key, strip: &CellRow, room: Rect) -> Vec<(&'a Rev
     key.revisions.iter().filter_map(place).collect()
 }
 
-/// Returns the places of the newest revisions that fit, with room for the number of the others. `widths` has
+/// Returns the places of the newest revisions that fit, with room for a word for the others. `widths` has
 /// the limits of the width of each.
 fn side_by_side(key: &Key, mut room: Rect, widths: Range<f64>) -> Vec<(&Revision, Rect)> {
     let mut width = room.w;
     let fitting = |width: f64| ((width / widths.start) as usize).max(1);
     if fitting(width) < key.revisions.len() {
-        let for_count = TextStyle::Small.width(OLDER) + REVISION_GAP;
-        room.x += for_count;
-        width -= for_count;
+        let for_word = TextStyle::Small.width(OLDER) + REVISION_GAP;
+        room.x += for_word;
+        width -= for_word;
     }
     let shown = fitting(width).min(key.revisions.len().max(1));
     let span = (width / shown as f64).min(widths.end);

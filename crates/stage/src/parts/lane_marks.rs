@@ -171,7 +171,9 @@ fn label(mark: &LaneMark, has_pointer: bool) -> Option<Label> {
     let texts: Vec<String> = match (mark.count, mark.state) {
         (Some(count), _) => {
             let [long, short] = [style.words, style.short].map(|name| format!("{count} {name}"));
-            vec![long, short, count.to_string()]
+            // A bare count would read as a sequence.
+            let harm = (style.tone == Tone::Fault).then(|| style.short.to_owned());
+            [long, short].into_iter().chain(harm).collect()
         }
         (None, MarkState::Undelivered) if has_pointer => {
             tone = Tone::Publish;

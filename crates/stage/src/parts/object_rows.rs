@@ -7,7 +7,7 @@ use windtunnel_query::format::size;
 use windtunnel_query::stores::bucket;
 use windtunnel_text::{count, escaped, short};
 
-use super::bucket_rows::Entry;
+use super::bucket_rows::{Entry, UploadState};
 use super::chunk_bar::runs;
 use super::context::{StageContext, message_entity};
 use super::single_cell::plain_cell;
@@ -167,12 +167,16 @@ fn row_contents(entry: &Entry) -> Option<RowContents<'_>> {
             let (name, chunks) = (&object.name, chunks.clone());
             RowContents { name, nuid: &info.nuid, size, chunks, kind: CellKind::Live, note, tone }
         }
-        Entry::Upload { upload, grows } => {
+        Entry::Upload { upload, state } => {
             let chunks = count(upload.chunks.len() as u64, "chunk");
-            let (name, kind, note, tone) = if *grows {
-                ("upload", CellKind::Live, format!("{chunks} so far"), Tone::Text)
-            } else {
-                ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Tone::Fault)
+            let (name, kind, note, tone) = match state {
+                UploadState::Growing => {
+                    ("upload", CellKind::Live, format!("{chunks} so far"), Tone::Text)
+                }
+                UploadState::Replaced => ("old version", CellKind::Live, chunks, Tone::Muted),
+                UploadState::Orphaned => {
+                    ("no metadata", CellKind::Orphan, format!("{chunks}, orphaned"), Tone::Fault)
+                }
             };
             let chunks = upload.chunks.iter().copied().map(Some).collect();
             let size = Some(upload.bytes);

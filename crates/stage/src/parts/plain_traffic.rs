@@ -79,7 +79,7 @@ pub(super) fn tag(message: &Message, class: Class) -> Option<String> {
             let ack = PubAck::in_answer(message).filter(|ack| ack.seq > 0)?;
             let is_bucket =
                 matches!(BucketKind::from_stream_name(&ack.stream), Some(BucketKind::Bucket(_)));
-            is_bucket.then(|| format!("rev {}", ack.seq))
+            Some(format!("{} {}", if is_bucket { "rev" } else { "ack" }, ack.seq))
         }
         _ => None,
     }

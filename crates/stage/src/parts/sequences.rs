@@ -21,7 +21,7 @@ use super::consumer_words::{consumers_in_use, has_lane};
 use super::context::StageContext;
 use super::harm::Tally;
 use super::pictures::{self, Strip};
-use super::stream_health::rivals;
+use super::stream_health::{is_offline, rivals};
 
 /// The most pending acks of a consumer that are examined in search of a stored message.
 const MAX_UNACKED: usize = 16;
@@ -225,7 +225,9 @@ impl<'a> Sequences<'a> {
         let queued = store.first().map(|it| it.seq).filter(|_| is_queue);
         let next = self.consumers().filter_map(|it| it.next_delivery(store));
         let own = store.last_seq();
-        let is_behind = self.last_with_rivals() > own || self.is_behind_origin();
+        // A mirror that is down reports no lag.
+        let has_missed_news = is_offline(self.owner) && self.end() > own;
+        let is_behind = self.last_with_rivals() > own || self.is_behind_origin() || has_missed_news;
         next.chain(queued).chain(self.oldest_unacked()).chain(is_behind.then_some(own)).min()
     }
 

@@ -88,15 +88,15 @@ impl TokenSize {
     }
 }
 
-/// Returns the number and the icon of a token, as far as they fit. A publish has no sequence yet.
+/// Returns the text and the icon of a token, as far as they fit. The text is usually its sequence, which a
+/// publish does not have yet.
 pub(super) fn contents(
     rect: Rect,
-    seq: Option<u64>,
+    text: Option<String>,
     motif: Option<Motif>,
     tone: Tone,
 ) -> (Option<Label>, Option<Face>) {
-    let text = seq.map(|seq| seq.to_string());
-    let is_large = rect.w >= LARGE_WIDTH && seq.is_some_and(|seq| seq < 100);
+    let is_large = rect.w >= LARGE_WIDTH && text.as_ref().is_some_and(|text| text.len() <= 2);
     let style = if is_large { TextStyle::Title } else { TextStyle::Mono };
     let text = text.filter(|text| style.width(text) + 0.5 <= rect.w);
     let has_room = text.is_none() || rect.w >= MIN_FACE_WIDTH && rect.h >= MIN_FACE_HEIGHT;
@@ -116,6 +116,6 @@ pub(super) fn chip(at: Point, side: f64, seq: Option<u64>, paint: &Paint, look: 
     let is_tall = paint.motif.is_some() && seq.is_some() && side >= MIN_FACE_WIDTH;
     let h = if is_tall { (ASPECT * side).max(MIN_FACE_HEIGHT) } else { side };
     let rect = Rect::new(at.x - side / 2.0, at.y - h / 2.0, side, h);
-    let (label, face) = contents(rect, seq, paint.motif, Tone::Text);
+    let (label, face) = contents(rect, seq.map(|seq| seq.to_string()), paint.motif, Tone::Text);
     Chip { rect, label, face, tone: paint.tone, look }
 }
