@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result};
 use maud::{Markup, html};
+use windtunnel_lesson::Lesson;
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_model::LayoutHints;
 use windtunnel_player::{Player, PlayerCommand};
@@ -47,7 +48,10 @@ pub(crate) fn picture(topic: &str, catalog: &Catalog) -> Result<Markup> {
     let moment = MOMENTS.iter().find(|it| it.topic == topic);
     let moment = moment.with_context(|| format!("add {topic} to MOMENTS"))?;
     let figure = catalog.figure(&format!("{FIGURE_FOLDER}{}.md", moment.figure))?;
-    let mut player = Player::for_lesson(Arc::clone(figure))?;
+    let mut figure = Lesson::clone(figure);
+    // So small a picture has no room for the words on cards.
+    figure.draw.tokens = true;
+    let mut player = Player::for_lesson(Arc::new(figure))?;
     let hints = LayoutHints { width: WIDTH, height: HEIGHT, is_figure: true, ..Default::default() };
     player.dispatch(PlayerCommand::SetHints(hints));
     if moment.frames > 0 {

@@ -264,7 +264,10 @@ impl Cards<'_> {
                 let own = widths(seq);
                 let in_gaps = gaps.iter().filter(|it| *it.end() < seq).map(|it| length(it) - 1);
                 let older = seq - first - in_gaps.sum::<u64>();
-                let for_older = older as f64 * (self.number_width() + CELL_GAP);
+                // A message that is kept may have a word for its harm.
+                let kept = self.family.kept.iter().filter(|it| (first..seq).contains(it));
+                let for_words: f64 = kept.map(|it| widths(*it).bare - self.number_width()).sum();
+                let for_older = older as f64 * (self.number_width() + CELL_GAP) + for_words;
                 let reserved = match bare {
                     BareCells::Within(most) if for_older <= most && !row.is_empty() => for_older,
                     _ => 0.0,

@@ -24,8 +24,6 @@ const TEXT_GAP: f64 = 7.0;
 const TOKEN_WIDTH: f64 = 34.0;
 /// The height of a line.
 const LINE_HEIGHT: f64 = 15.0;
-/// The height that a line in large type has beyond that.
-const LARGE_EXTRA_HEIGHT: f64 = 7.0;
 
 /// The texts of a cell. Empty ones are left out.
 #[derive(Debug, Clone, Default)]
@@ -40,7 +38,7 @@ pub(super) struct CellWords {
     pub(super) note_tone: Option<Tone>,
     /// True on a slide, where a short payload is in large type.
     pub(super) is_presented: bool,
-    /// The harm of the message: "done twice". On a cell with one line, it takes the place of the note.
+    /// The harm of the message: "done twice". On a cell with one line, it replaces the note and the subject.
     pub(super) harm: Option<&'static str>,
     /// True for a removed message, whose number is not bold.
     pub(super) is_outline: bool,
@@ -107,10 +105,11 @@ impl CellWords {
     /// Returns the texts for a cell of this height, each with the index of its line.
     fn arranged(&self, height: f64) -> impl Iterator<Item = (Role, &str, usize)> + Clone {
         let lines = (height / LINE_HEIGHT) as usize;
-        let has_title = !self.title.is_empty();
-        let is_bare = !has_title && self.detail.is_empty();
         let harm = self.harm.unwrap_or_default();
         let has_room_for_note = harm.is_empty() || lines > 1;
+        let title = if has_room_for_note || self.detail.is_empty() { &*self.title } else { "" };
+        let has_title = !title.is_empty();
+        let is_bare = !has_title && self.detail.is_empty();
         let note = if has_room_for_note { self.note.as_deref().unwrap_or_default() } else { "" };
         let (title_line, detail_line) = match lines {
             ..=1 => (0, 0),
@@ -131,7 +130,7 @@ impl CellWords {
         let words = [
             (Role::Number, self.number.as_str(), 0),
             (Role::Harm, harm, harm_line),
-            (Role::Title, &self.title, title_line),
+            (Role::Title, title, title_line),
             (Role::Detail, &self.detail, detail_line),
             (Role::Note, note, note_line),
         ];
@@ -191,24 +190,25 @@ impl CellWords {
         if let Some(number) = number {
             cell.label = number;
         }
-        let words = self.beside_token(token.h);
-        let room = cell.rect.w - token.w - 1.0;
-        let has_spare_line = token.h >= (words.len() + 1) as f64 * LINE_HEIGHT;
-        let is_large =
-            self.is_presented && has_spare_line && TextStyle::Large.width(&self.detail) < room;
-        let extra_height =
-            if is_large && !self.detail.is_empty() { LARGE_EXTRA_HEIGHT } else { 0.0 };
-        let height = (words.len() as f64 - 1.0) * LINE_HEIGHT + extra_height;
-        let mut y = token.centre().y + 4.0 - height / 2.0;
-        for (role, text) in words {
-            let mut style = role.style();
-            if is_large && role == Role::Detail {
-                style = TextStyle::Large;
-                y += extra_height;
-            }
-            let at = Point::new(token.right(), y);
-            self.add(role, Label::new(fit(text, style, room), at, style, Tone::Text), cell);
-            y += LINE_HEIGHT + if style == TextStyle::Large { 2.0 } else { 0.0 };
+        let mut words = self.beside_token(token.h);
+        let mut x = token.right();
+        let others = words.iter().filter(|(role, _)| *role != Role::Detail);
+        let for_others = others.map(|(role, it)| role.style().width(it)).fold(0.0, f64::max);
+        let large_width = TextStyle::Large.width(&self.detail) + TEXT_GAP;
+        if self.is_presented
+            && !self.detail.is_empty()
+            && x + large_width + for_others < cell.rect.right()
+        {
+            let at = Point::new(x, token.centre().y + PAD);
+            cell.content.push(Label::new(self.detail.clone(), at, TextStyle::Large, Tone::Text));
+            words.retain(|(role, _)| *role != Role::Detail);
+            x += large_width;
+        }
+        let top = token.centre().y + 4.0 - (words.len() as f64 - 1.0) * LINE_HEIGHT / 2.0;
+        for (line, (role, text)) in words.into_iter().enumerate() {
+            let text = fit(text, role.style(), cell.rect.right() - x - 1.0);
+            let at = Point::new(x, top + line as f64 * LINE_HEIGHT);
+            self.add(role, Label::new(text, at, role.style(), Tone::Text), cell);
         }
     }
 

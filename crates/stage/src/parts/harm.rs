@@ -164,10 +164,6 @@ pub(super) fn add_badges(
             lines.find_map(|y| SMALL.in_line(text, area, y, placer))
         };
         let free = LARGE.in_line(&text, area, best_line, placer).or_else(|| small(&text));
-        // A figure with one stream has no header for the badge, and its cells name the same harm.
-        if free.is_none() && cx.is_figure && cx.has_one_server() && cx.placed.len() == 1 {
-            continue;
-        }
         // Harm is never left out, so without a free place the badges pile up from the upper edge.
         let piled = Point::new(panel.fold.rect.x, area.y + SMALL.height * panel.harm.len() as f64);
         let pill = free.unwrap_or_else(|| SMALL.pill(&text, piled));

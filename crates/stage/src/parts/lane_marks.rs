@@ -81,7 +81,11 @@ impl MarkPainter<'_> {
         let bookmark = self.state.bookmark();
         let half_gap = CELL_GAP / 2.0;
         let x = match columns.iter().find(|column| *column.seqs.end() >= bookmark) {
-            Some(column) => column.rect.x - half_gap,
+            Some(column) => {
+                // Among bars, the column before it may be narrower than a gap.
+                let before = columns.iter().rfind(|it| it.seqs.end() < column.seqs.start());
+                (column.rect.x - half_gap).max(before.map_or(0.0, |it| it.rect.centre().x))
+            }
             None if size.begins_at_left => {
                 columns.last().map_or(self.strip.x + CELL_GAP, |last| last.rect.right() + half_gap)
             }

@@ -217,8 +217,8 @@ impl<'a> Sequences<'a> {
         self.consumers().flat_map(edges).flatten().collect()
     }
 
-    /// Returns the oldest message that a consumer has yet to finish, or that waits in a work queue. If the
-    /// stream or replica lacks later ones, its last message counts too.
+    /// Returns the oldest message that a consumer or a source has yet to get, or that waits in a work queue.
+    /// If the stream or replica lacks later ones, its last message counts too.
     pub(super) fn awaited_from(&self) -> Option<u64> {
         let store = self.stream.store();
         let is_queue = self.stream.config().retention == Retention::WorkQueue;
@@ -228,7 +228,12 @@ impl<'a> Sequences<'a> {
         // A mirror that is down reports no lag.
         let has_missed_news = is_offline(self.owner) && self.end() > own;
         let is_behind = self.last_with_rivals() > own || self.is_behind_origin() || has_missed_news;
-        next.chain(queued).chain(self.oldest_unacked()).chain(is_behind.then_some(own)).min()
+        // A stream with sources has its own numbers, so its backlog can be seen only in its origins.
+        let sources =
+            self.cx.flows.iter().filter(|it| !it.is_mirror() && it.has_origin(self.owner));
+        let uncopied = sources.map(|flow| own.saturating_add(1).saturating_sub(flow.behind()));
+        let awaited = next.chain(queued).chain(uncopied).chain(self.oldest_unacked());
+        awaited.chain(is_behind.then_some(own)).min()
     }
 
     fn is_behind_origin(&self) -> bool {

@@ -112,3 +112,16 @@ fn a_growing_gap_changes_its_scale_in_a_few_steps() {
     scales.dedup();
     assert!(scales.is_sorted() && (3..=5).contains(&scales.len()), "{scales:?}");
 }
+
+#[test]
+fn the_backlog_of_a_source_is_a_length_in_its_origin() {
+    let source =
+        r#"cli-west> nats stream add ALL --source '{"name":"ORDERS","domain":"east"}' --defaults"#;
+    let mut player = figure("draw: tokens", &[ORDERS, source]);
+    after(&mut player, 3, "ORDERS");
+    player.wait(5);
+    player.run_ok("fault cut east west");
+    let origin = after(&mut player, 40, "ORDERS");
+    assert_eq!(origin.scale, Scale::Ticks);
+    assert!(origin.cells.iter().any(|it| it.seq == 4));
+}
