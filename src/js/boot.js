@@ -3,7 +3,8 @@
 // script; no module, because a sandboxed frame gets modules only from a host that sends CORS headers.
 //
 // The build describes the engine's files in #engine (see Trunk.toml). Other scripts ask for the engine with
-// the event `windtunnel:load` on the window, and get `windtunnel:started` or `windtunnel:failed` there.
+// the event `windtunnel:load` or `windtunnel:prepare` on the window, and get `windtunnel:started` or
+// `windtunnel:failed` there.
 
 "use strict";
 {
@@ -164,7 +165,15 @@
     await Promise.all([progress, started]);
   }
 
+  /** Loads the engine without showing its progress, until the reader asks for something. */
+  function prepare() {
+    if ("loading" in root.dataset) return;
+    load();
+    root.dataset.unasked = "";
+  }
+
   async function load() {
+    delete root.dataset.unasked;
     if ("loading" in root.dataset) return;
     root.dataset.loading = "";
     parsed.then(() => byId("loading")?.toggleAttribute("hidden", "failed" in root.dataset));
@@ -474,6 +483,7 @@
       if (target instanceof Element) focused = target;
     });
     addEventListener("windtunnel:load", load);
+    addEventListener("windtunnel:prepare", prepare);
     addEventListener("securitypolicyviolation", (event) => {
       isRefused ||= event.effectiveDirective === "connect-src";
     });

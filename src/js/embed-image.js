@@ -14,7 +14,7 @@ const COVER_STYLE = `
   }
   .cover img { width: 100%; height: 100%; object-fit: contain }
   .cover img[src*=".svg#"] { object-fit: fill }
-  .cover div { min-height: 2lh; margin-block: 8px }
+  .cover div { min-height: 2lh; margin-block: 8px 46px }
   @container (width < 33em) { .cover div { min-height: 3lh } }
   .cover button {
     justify-self: start; height: 38px; padding: 0 1.6em; border: 1px solid transparent; border-radius: 8px;
@@ -22,8 +22,9 @@ const COVER_STYLE = `
     color: var(--on-accent, light-dark(#fff, #060c18));
     font: inherit; font-size: max(14px, 0.85em); font-weight: 600; cursor: pointer
   }
-  /* The frame shows its progress in the button's place. */
-  iframe ~ .cover { bottom: 38px }
+  /* The frame shows its progress below the caption. */
+  iframe ~ .cover { bottom: 84px }
+  iframe ~ .cover div { margin-bottom: 0 }
   iframe ~ .cover button, .paper { display: none }`;
 const PAPER_STYLE = `@media print {
   :host { height: auto !important; background: none !important }

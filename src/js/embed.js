@@ -31,7 +31,7 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
   /** The time that a loaded frame has to say that it is ours, in milliseconds. */
   const READY_TIMEOUT_MS = 3000;
   /** The heights in pixels until the frame has sent its own. */
-  const INITIAL_HEIGHT = { figure: 450, other: 520 };
+  const INITIAL_HEIGHT = { figure: 490, other: 520 };
   /** Below this width, a figure usually has another line of caption and another row of controls. */
   const PHONE = { width: 460, moreHeight: 70 };
   // The browser resolves a figure's colours and drops whatever is no colour. The transition reports a change.

@@ -202,8 +202,8 @@
     document.getElementById("still")?.remove();
     if (template instanceof HTMLTemplateElement && !isOtherContent) {
       document.body.prepend(template.content);
-      // The room for Skip ahead is free in the still, and in the live figure that shows through it.
-      document.querySelector(".figure__skip")?.append(document.getElementById("loading") ?? "");
+      // The room for the track is free in the still, and in the live figure that shows through it.
+      document.querySelector(".figure__track")?.append(document.getElementById("loading") ?? "");
       document.querySelector("#loading label")?.replaceChildren("Loading…");
       if (options.get("start") !== "auto") return;
       const willRun = !matchMedia("(prefers-reduced-motion: reduce)").matches;

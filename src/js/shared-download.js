@@ -10,8 +10,9 @@
 /** @typedef {{ ticket: number }} Question Of the figures that ask together, the lowest ticket downloads. */
 
 (() => {
+  const takesPart = "figure" in document.documentElement.dataset || document.querySelector(".article");
   // A sandboxed frame shares its origin with no other.
-  if (!("figure" in document.documentElement.dataset) || origin === "null") return;
+  if (!takesPart || origin === "null") return;
 
   const POLL_INTERVAL_MS = 25;
   const ECHO_TIMEOUT_MS = 1000;
@@ -90,11 +91,15 @@
     };
     addEventListener("windtunnel:failed", () => channel.close());
     if (file) return new Response(file);
-    const response = await fetch(url);
+    const response = await fetch(url).catch((error) => {
+      channel.close();
+      throw error;
+    });
     if (response.ok) collect(response.clone(), answer).catch(() => channel.close());
+    else channel.close();
     return response;
   }
 
-  // boot.js calls this.
+  // boot.js and article.js call this.
   Object.assign(globalThis, { windtunnelFetchShared });
 })();

@@ -71,7 +71,9 @@ pub(crate) fn Shell() -> impl IntoView {
             }
         }
     };
-    view! { {content} {opener.view()} }.into_any()
+    // On the start page, no one has asked for the figure's world, so no one waits for it.
+    let progress = (!is_start).then(|| opener.view());
+    view! { {content} {progress} }.into_any()
 }
 
 /// Opens the mirror of the start page, or else a blank world, which the [`Loader`] replaces.

@@ -54,7 +54,7 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
     let playing = flag(|bar| bar.playing);
     let can_play = flag(PlaybackView::can_play);
     let repeats = flag(PlaybackView::repeats);
-    let can_forward = flag(|bar| !bar.at_rest);
+    let can_forward = flag(|bar| bar.can_forward);
     let play = move || match (playing.get(), repeats.get()) {
         (true, _) => PlayButton { action: "pause", label: "Pause", icon: Icon::Pause },
         (_, true) => PlayButton { action: "repeat", label: "Show again", icon: Icon::Restart },

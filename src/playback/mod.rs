@@ -7,3 +7,4 @@ mod timeline;
 
 pub(crate) use bar::PlaybackBar;
 pub(crate) use caption::{Caption, SkipButton};
+pub(crate) use timeline::Timeline;

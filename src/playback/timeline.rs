@@ -12,12 +12,14 @@ use crate::state::handle::PlayerHandle;
 const STEPS: f64 = 1_000.0;
 
 #[component]
-pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
+pub(crate) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let events = Memo::new(move |_| player.model.read().playback.events.clone());
     let value = Memo::new(move |_| (player.model.read().playback.fraction * STEPS).round());
     let now = Memo::new(move |_| {
-        events.with(|events| events.iter().find(|event| event.now)?.caption.clone())
+        let current = events.with(|events| events.iter().find(|event| event.now)?.caption.clone());
+        let words = if value.get() > 0.0 { "Routine traffic" } else { "The beginning" };
+        current.unwrap_or_else(|| words.to_owned())
     });
     let seek = move |event| {
         let range: web_sys::HtmlInputElement = event_target(&event);
@@ -28,6 +30,7 @@ pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
         let command = match (event.key().as_str(), event.shift_key()) {
             ("ArrowLeft" | "ArrowDown", false) => PlayerCommand::StepBack,
             ("ArrowRight" | "ArrowUp", false) => PlayerCommand::StepForward,
+            _ if player.model.read_untracked().stage.is_figure => return,
             ("ArrowLeft" | "ArrowDown", true) => PlayerCommand::HopBack,
             ("ArrowRight" | "ArrowUp", true) => PlayerCommand::HopForward,
             _ => return,
@@ -40,6 +43,7 @@ pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
         <div class="timeline" node_ref=node_ref>
             <div class="timeline__track">
                 <div class="timeline__past" style:scale=move || format!("{} 1", value.get() / STEPS)></div>
+                <i class="timeline__thumb" style:left=move || percent(value.get() / STEPS)></i>
             </div>
             <input
                 type="range"
@@ -48,7 +52,7 @@ pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
                 min="0"
                 max=STEPS.to_string()
                 prop:value=value
-                aria-valuetext=move || now.get().unwrap_or_else(|| "The beginning".to_owned())
+                aria-valuetext=now
                 on:input=seek
                 on:keydown=step
             />
@@ -63,7 +67,6 @@ pub(super) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
 
 fn mark(player: PlayerHandle, event: TimelineEvent) -> impl IntoView {
     let TimelineEvent { place, position, label, caption, fault, past, now } = event;
-    let percent = |place: f64| format!("{}%", rounded(place * 100.0, 2));
     let label = label.map(|TimelineLabel { text, middle }| {
         view! {
             <span
@@ -81,4 +84,8 @@ fn mark(player: PlayerHandle, event: TimelineEvent) -> impl IntoView {
         <i class="timeline__mark" class:fault=fault class:past=past class:now=now style:left=percent(place)></i>
         {label}
     }
+}
+
+fn percent(place: f64) -> String {
+    format!("{}%", rounded(place * 100.0, 2))
 }

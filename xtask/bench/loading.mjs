@@ -7,6 +7,8 @@ import { startHost } from "../../tests/e2e/support/host.mjs";
 
 /** Bytes per second, and milliseconds per request. */
 const SLOW_4G = { downloadThroughput: 1_470_000 / 8, uploadThroughput: 675_000 / 8, latency: 562 };
+/** The speed of a quick reader of technical text. */
+const WORDS_PER_MINUTE = 250;
 const LESSON = "lesson-a-worker-dies.html";
 const EMBED = `${LESSON}?embed=1`;
 
@@ -59,17 +61,31 @@ async function firstVisit(what, address, options) {
   await close();
 }
 
-/** Measures the first figure of a chapter, which loads the engine once it is pressed. */
-async function chapter() {
+/** Reads a chapter up to its first figure, presses that, and measures the wait for its answer. */
+async function chapter(name) {
   const { page, close } = await newTab();
-  await page.goto(`${host.url}chapter-key-value.html`, { waitUntil: "commit" });
-  const paint = () => performance.getEntriesByName("first-contentful-paint")[0]?.startTime;
-  const readable = seconds(await until(page, paint));
-  const figure = page.locator("wind-tunnel").first().frameLocator("iframe");
-  await figure.getByRole("button").first().click();
+  await page.goto(`${host.url}chapter-${name}.html`, { waitUntil: "commit" });
+  const paintedAt = await until(
+    page,
+    () => performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
+  );
+  const element = page.locator("wind-tunnel").first();
+  const words = await element.evaluate((figure) => {
+    const before = new Range();
+    before.setStart(document.querySelector("main"), 0);
+    before.setEndBefore(figure);
+    return before.toString().trim().split(/\s+/).length;
+  });
+  const now = () => page.evaluate(() => performance.now());
+  await page.waitForTimeout(paintedAt + (words / WORDS_PER_MINUTE) * 60_000 - (await now()));
+  const figure = element.frameLocator("iframe");
+  await figure.locator("[data-control] :is(button, input)").first().click();
+  const pressedAt = await now();
   await figure.locator("html[data-started]").waitFor();
-  const runs = seconds(await page.evaluate(() => performance.now()));
-  console.log(`| a chapter, with its first figure pressed | ${readable} | ${runs} | ${traffic()} |`);
+  const wait = `${seconds((await now()) - pressedAt)} after a press at ${seconds(pressedAt)}`;
+  console.log(
+    `| the chapter ${name}, read up to its first figure | ${seconds(paintedAt)} | ${wait} | ${traffic()} |`,
+  );
   await close();
 }
 
@@ -110,7 +126,7 @@ const browser = await launch();
 try {
   console.log("| | text visible | simulator ready | with gzip |\n|---|---:|---:|---:|");
   await firstVisit("the start page", "");
-  await chapter();
+  for (const name of ["key-value", "streams"]) await chapter(name);
   await firstVisit("a lesson", LESSON);
   await firstVisit("a playground", "playground-key-value.html");
   await firstVisit("an untouched embed", EMBED, { starts: false });

@@ -26,6 +26,8 @@ pub struct ChartView {
     pub value: Option<u64>,
     /// The virtual time at the end of its line.
     pub now: Time,
+    /// The time that the stage shows, if that is earlier. `value` is that of this time.
+    pub cursor: Option<Time>,
     /// The virtual time of the first sample.
     pub first_at: Time,
     /// The samples, oldest first, one for each [`Self::INTERVAL`].

@@ -1,8 +1,9 @@
-//! The journey of the selected message and the status of the selected thing, as the inspector lists them.
+//! The journey of the selected message and the status of the selected thing, as the inspector lists them,
+//! and the explanation that a figure gives in their place.
 
 use windtunnel_query::Entity;
 
-use super::Caption;
+use super::{Caption, Rect};
 
 /// The steps of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -49,4 +50,15 @@ pub enum Following {
     Published,
     /// A message is being followed; a click stops following it.
     Active,
+}
+
+/// The words that say what a part of the picture is, and why it is in its state.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Explanation {
+    /// The place of that part on the stage.
+    pub rect: Rect,
+    /// Its name: "Message 7 in TASKS".
+    pub title: String,
+    /// A sentence or two, with settings between backticks.
+    pub text: String,
 }

@@ -38,6 +38,12 @@ pub enum Sign {
     AckPending,
     /// The ring below a token with a pending ack.
     AckRing,
+    /// The ring beside a publisher.
+    AwaitedAck,
+    /// The message ID below a cell.
+    MessageId,
+    /// A row that has zoomed out.
+    ZoomedOut,
     /// The dot below a token.
     Waiting,
     /// The cross below a token.
@@ -99,6 +105,11 @@ impl Sign {
             Self::Next => ("next", "the consumer delivers this message next"),
             Self::AckPending => ("ack pending", "the bar shows the remaining ack wait"),
             Self::AckRing => ("ack pending", "the ring shows the remaining ack wait"),
+            Self::AwaitedAck => {
+                ("no ack yet", "the ring shows the time until the publish times out")
+            }
+            Self::MessageId => ("message ID", "the ring shows the rest of the duplicate window"),
+            Self::ZoomedOut => ("strokes and bars", "their length counts the messages"),
             Self::Waiting => ("waiting", "the consumer has yet to deliver this message"),
             Self::Missed => ("missed", "removed before the consumer delivered it"),
             Self::Cut => ("cut link", ""),
@@ -154,6 +165,9 @@ impl Sign {
             Self::AckRing => {
                 timers.any(|timer| timer.kind != TimerKind::Window && timer.look == TimerLook::Ring)
             }
+            Self::AwaitedAck => stage.apps.iter().any(|app| app.held.is_some()),
+            Self::MessageId => rows.any(|row| !row.ids.is_empty()),
+            Self::ZoomedOut => rows.any(|row| row.scale.is_coarse()),
             Self::Waiting => has_token_mark(MarkState::Undelivered),
             Self::Missed => has_token_mark(MarkState::Missed),
             Self::Next => lanes().any(|lane| lane.next.is_some() || lane.pointer.is_some()),

@@ -71,7 +71,7 @@ pub use inspection::{
     ReplicaCells, Row, Section, SettingRow, SettingsPanel, ShownAs, Stat, StoredEntry, StripCell,
     StripState, Tab, TimeLeft,
 };
-pub use journey::{Following, JourneyRow, JourneyView, StatusLine};
+pub use journey::{Explanation, Following, JourneyRow, JourneyView, StatusLine};
 pub use lane::{ConsumerLane, LaneMark, MarkCount, MarkLook, MarkState, MarkStyle};
 pub use legend::{Legend, Sign};
 pub use link::BAND_CLEARANCE;
@@ -124,6 +124,8 @@ pub struct ViewModel {
     pub status_lines: Arc<[StatusLine]>,
     /// The journey of the selected message.
     pub journey: Option<Arc<JourneyView>>,
+    /// In a figure, the explanation of the part that the reader points at.
+    pub explanation: Option<Explanation>,
     /// The state of the button *Follow*.
     pub following: Following,
     /// The sliders of the selected link, if one is selected.

@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{BranchId, Time};
 pub struct PlaybackView {
     /// True while playback is running.
     pub playing: bool,
-    /// True if a figure offers *Pause* or *Play*: an app runs by itself, or time has stopped too early.
+    /// True if a figure would go on by itself: an app runs, or time has stopped too early.
     pub can_pause: bool,
     /// True if *Skip ahead* is offered: the highlights or a long wait have an end to skip to.
     pub can_skip: bool,
@@ -41,6 +41,10 @@ pub struct PlaybackView {
     pub ends_part: bool,
     /// True if the user can step back.
     pub can_back: bool,
+    /// True if the user can step forward.
+    pub can_forward: bool,
+    /// In a paused figure: what happens at this moment, and what is in flight, for a screen reader.
+    pub step: Option<String>,
     /// True if there is something to undo.
     pub can_undo: bool,
     /// How fast virtual time passes.
@@ -65,7 +69,12 @@ impl PlaybackView {
 
     /// Returns whether it is that of a figure that has yet to be started.
     pub const fn is_waiting_figure(&self) -> bool {
-        self.is_paused_figure() && !self.can_back && !self.can_skip
+        self.is_paused_figure() && !self.has_past() && !self.can_skip
+    }
+
+    /// Returns whether anything has happened that the user could go back to.
+    pub const fn has_past(&self) -> bool {
+        self.end > self.start
     }
 
     /// Returns whether *Play* has anything to show.

@@ -103,6 +103,41 @@ impl Class {
         }
     }
 
+    /// Returns what one of its frames is called in a figure.
+    pub const fn noun(self) -> &'static str {
+        match self {
+            Self::Publish => "message",
+            Self::Deliver => "delivery",
+            Self::Rejection => "rejection",
+            Self::Mirror | Self::Replicate => "copy",
+            Self::Control => "request",
+            Self::ControlReply => "reply",
+            Self::ReplicateAck => "confirmation",
+            Self::Vote => "election message",
+            Self::Ack | Self::Heartbeat | Self::Protocol => self.label(),
+        }
+    }
+
+    /// Returns what one of its frames does, in a sentence.
+    pub const fn sentence(self) -> &'static str {
+        match self {
+            Self::Publish => "A published message is on its way.",
+            Self::Deliver => "A message is on its way to an app.",
+            Self::Rejection => "It says that a message was not stored, or not processed.",
+            Self::Ack => {
+                "It says that a message is stored or processed, or that work on it goes on."
+            }
+            Self::Mirror => "A message is on its way to a stream that copies it.",
+            Self::Control => "An app or a server asks for something.",
+            Self::ControlReply => "It answers a request.",
+            Self::Replicate => "The leader passes a change on to a follower.",
+            Self::ReplicateAck => "A follower tells the leader that it has the change.",
+            Self::Vote => "A candidate asks for a vote, or gets the answer. It needs a majority.",
+            Self::Heartbeat => "It shows that its sender is alive.",
+            Self::Protocol => "It sets up a connection or a subscription.",
+        }
+    }
+
     /// Returns the shape of its packets.
     pub const fn shape(self) -> Symbol {
         match self {

@@ -5,6 +5,7 @@
 
 pub mod diagram;
 pub mod editing;
+pub mod explain;
 pub mod inspect;
 pub mod journey;
 pub mod lesson_panel;

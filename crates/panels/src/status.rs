@@ -8,6 +8,7 @@ use windtunnel_diagnosis::status::{
     DELETED_BEFORE_ACK, Tally, describe_max_deliver, describe_removal, describe_storage,
     describe_stream, is_left_behind, status, tally,
 };
+use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::world::results::{Acknowledgement, ConsumerLog, StreamKey};
@@ -16,12 +17,16 @@ use windtunnel_engine::world::{
 };
 use windtunnel_model::StatusLine;
 use windtunnel_query::Entity;
+use windtunnel_query::apps::awaited_ack::AwaitedAck;
 use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::format::time_left;
 use windtunnel_query::names::{Names, with_region};
 use windtunnel_query::stores::bucket::Watcher;
 
 /// The most readers of one stream that get a line.
 const MAX_READERS: usize = 8;
+/// The number of a stream's newest IDs among which that of a message is searched.
+const MAX_IDS_SEARCHED: usize = 1_000;
 const LEFT_BEHIND: &str = "The consumer has no subscriber and is not durable, so the server will delete \
     it unless an app subscribes.";
 
@@ -140,7 +145,7 @@ fn tally_line(title: Title, tally: &Tally) -> StatusLine {
     title.line(tally.describe(), tally.notable.as_ref().is_some_and(|it| it.is_trouble))
 }
 
-/// Returns a line for each consumer that has delivered to an application lately.
+/// Returns a line for an application's open publish, and for each consumer that has delivered to it lately.
 fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
     let world = names.world();
     let line = |consumer: &ConsumerView<'_>| {
@@ -151,7 +156,43 @@ fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
         let tally = tally(world, &view, StreamReader::Consumer(consumer));
         Some(tally_line(consumer_title(names, consumer), &tally))
     };
-    world.consumers().iter().filter_map(line).take(MAX_READERS).collect()
+    let wait = describe_ack_wait(world, app).map(|it| Title::plain("Publish").neutral_line(it));
+    wait.into_iter().chain(world.consumers().iter().filter_map(line).take(MAX_READERS)).collect()
+}
+
+/// Describes an app's wait for the ack of a publish, if it waits for one.
+pub(crate) fn describe_ack_wait(world: &World, app: ProcId) -> Option<String> {
+    let wait = AwaitedAck::find(world, app)?;
+    let end = if wait.will_retry { "publishes it again" } else { "gives up" };
+    let left = time_left(wait.during.end.since(world.now()));
+    Some(if wait.is_lost {
+        format!("The ack for its message was lost, which it cannot know, so it {end} in {left}.")
+    } else {
+        format!("It holds its message until the ack arrives, or else {end} in {left}.")
+    })
+}
+
+/// Describes what a stream knows of the ID of a message; none if that has no ID, or it is not known.
+pub(crate) fn describe_message_id(
+    world: &World,
+    view: &StreamView<'_>,
+    seq: u64,
+) -> Option<String> {
+    let stream = view.best()?.stream;
+    let mut remembered = stream.remembered_ids(world.now()).take(MAX_IDS_SEARCHED);
+    if let Some(known) = remembered.find(|it| it.seq == seq) {
+        let left = time_left(known.during.end.since(world.now()));
+        return Some(format!(
+            "The stream remembers the ID `{}` for another {left}. Until then, it does not store a retry.",
+            known.id
+        ));
+    }
+    let stored = stream.store().get(seq)?;
+    let id = stored.header(MSG_ID)?;
+    let has_passed = stored.at + stream.config().duplicate_window()? <= world.now();
+    has_passed.then(|| {
+        format!("The duplicate window has passed, so the stream has forgotten the ID `{id}`.")
+    })
 }
 
 /// Returns the line that counts the messages of an origin for its mirror or source.
@@ -219,6 +260,8 @@ fn message_lines(names: Names<'_>, view: &StreamView<'_>, seq: u64) -> Vec<Statu
         Some(title.line(status.text, status.is_trouble))
     }));
     let has_no_readers = lines.len() == 1;
+    let id = describe_message_id(world, view, seq);
+    lines.splice(1..1, id.map(|text| Title::plain("Message ID").neutral_line(text)));
     // Mirrors and sources that have copied a copy are left out here, because the journey lists them.
     let places = world.tracked_as(&key, message.id).into_iter().flat_map(|it| &it.placements);
     for place in places.filter(|it| it.stream != key && it.removal.is_none()) {

@@ -10,7 +10,7 @@ use windtunnel_shapes::svg::ColorScheme;
 use crate::{figure_image, lesson_editor};
 
 /// The height of a figure in pixels, until its preview has measured it.
-pub const USUAL_FIGURE_HEIGHT: u32 = 450;
+pub const USUAL_FIGURE_HEIGHT: u32 = 490;
 
 /// The height in pixels of an iframe that is not a figure.
 const FRAME_HEIGHT: u32 = 520;

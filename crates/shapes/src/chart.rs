@@ -23,17 +23,20 @@ pub fn chart(view: &ChartView) -> Vec<Shape> {
     // The current value is left out of the scale, which would otherwise jump between two samples.
     let peak = view.samples.iter().flatten().max().map_or(0.0, |peak| *peak as f64);
     let top = round_up(if view.has_durations() { peak } else { peak.max(MIN_TOP) });
-    let values = view.samples.iter().chain([&view.value]);
+    let values = view.samples.iter().chain(view.cursor.is_none().then_some(&view.value));
     let values: Vec<Option<f64>> = values.map(|value| value.map(|it| it as f64)).collect();
     let place = |index: usize| view.place(view.first_at + ChartView::INTERVAL * index as u64);
     let steps = StepLine::new(&values, top, place);
-    vec![
+    let cursor = view.cursor.map(|at| view.place(at));
+    let cursor = cursor.map(|x| rule("chart-cursor", Point::new(x, 0.0), Point::new(x, 1.0)));
+    let lines = [
         rule("chart-grid", Point::new(0.0, 1.0), Point::new(1.0, 1.0)),
         stretched_box()
             .child(Shape::path("chart-area", steps.area()))
             .child(Shape::path("chart-line", steps.line())),
         Shape::group("chart-marks").children(marks(view)),
-    ]
+    ];
+    lines.into_iter().chain(cursor).collect()
 }
 
 /// Returns the marks, the latest first. An older one has a label only if there is room for it.

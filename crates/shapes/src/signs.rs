@@ -15,7 +15,7 @@ pub(crate) const COPY_STATE: &str = "badge-above-a-stream";
 pub(crate) const LANE_SIGNS: &str = "lane-symbols";
 
 /// Returns the id of a sign's entry in the glossary.
-pub(crate) const fn entry_id(sign: Sign) -> &'static str {
+pub const fn entry_id(sign: Sign) -> &'static str {
     match sign {
         Sign::Leader => "crown",
         Sign::MetaLeader => "star",
@@ -29,6 +29,9 @@ pub(crate) const fn entry_id(sign: Sign) -> &'static str {
         Sign::Solid => "solid-message",
         Sign::AckPending => "shrinking-bar-below-a-message",
         Sign::AckRing | Sign::Waiting | Sign::Missed => "marks-below-tokens",
+        Sign::AwaitedAck => "ring-beside-a-publisher",
+        Sign::MessageId => "id-below-a-message",
+        Sign::ZoomedOut => "strokes-and-bars",
         Sign::Next => "pointer-in-a-lane",
         Sign::Cut => "gap-in-a-line",
         Sign::Flow => "arrow-between-streams",
@@ -78,7 +81,7 @@ pub(crate) fn label_with_terms(label: &Label) -> Shape {
 }
 
 /// Returns the sign that a cell shows; none for an ordinary message.
-pub(crate) const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign> {
+pub const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign> {
     Some(match cell.kind {
         _ if cell.is_gone_by_harm() => Sign::LostMessage,
         _ if is_unreachable => Sign::Unreachable,

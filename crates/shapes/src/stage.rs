@@ -3,7 +3,7 @@
 //! Each part has one focusable shape, whose `aria-label` describes it. Visible text is hidden from screen
 //! readers.
 
-use windtunnel_model::{Point, Stage};
+use windtunnel_model::{Explanation, Point, Stage};
 use windtunnel_query::Entity;
 
 use super::apps::app;
@@ -95,6 +95,11 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         remove_tab_stops(&mut shapes);
     }
     shapes
+}
+
+/// Draws the outline around the part of a figure that is being explained.
+pub fn asked_part(explanation: &Explanation) -> Shape {
+    Shape::rect("asked", explanation.rect.grow(2.0), 7.0)
 }
 
 fn remove_tab_stops(shapes: &mut [Shape]) {

@@ -44,12 +44,15 @@ pub const fn sign_path(sign: Sign) -> (&'static str, &'static str) {
         Sign::Dead => ("M-4.5-4.5l9 9M4.5-4.5l-9 9", "sign fault"),
         Sign::Paused => ("M-6 4.5l3-9M-1.5 4.5l3-9M3 4.5l3-9", "sign hatch"),
         Sign::AckPending => ("M-6 0h9", "sign ack-wait"),
-        Sign::AckRing => ("M0-4.5a4.5 4.5 0 1 1-4.5 4.5", "sign ack-ring"),
+        Sign::AckRing | Sign::AwaitedAck | Sign::MessageId => {
+            ("M0-4.5a4.5 4.5 0 1 1-4.5 4.5", "sign ack-ring")
+        }
         Sign::Waiting => ("M-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0z", "sign waiting"),
         Sign::Missed => ("M-3.5-3.5l7 7M3.5-3.5l-7 7", "sign fault"),
         Sign::Next => ("M-3-6h2v2l6 4l-6 4v2h-2z", "sign next"),
         Sign::ElectionTimer => ("M0-5a5 5 0 1 1-5 5", "sign election"),
         Sign::Solid | Sign::Current => ("M-5-5h10V5H-5z", "sign level"),
+        Sign::ZoomedOut => ("M-6-5h2V5h-2zM-1-5h2V5h-2zM4-5h2V5H4z", "sign level"),
         Sign::Cut => ("M-7 0h4M3 0h4M-3-4v8M3-4v8", "sign fault"),
         Sign::Flow => ("M-7 0h9M1.5-3.5l5 3.5-5 3.5z", "sign flow"),
         Sign::Damaged => ("M-5-5h10V5H-5zM1.5-5l-3 4h3l-3 6", "sign fault marker"),

@@ -3,18 +3,21 @@
 //! A `code` block directly below such an image names the calls to show there, as it does in a lesson. It
 //! can also have console commands, which stand for the calls that they make.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, Result};
 use maud::{Markup, PreEscaped, html};
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 use windtunnel_lesson::course::{self, CourseTopic};
-use windtunnel_lesson::page;
+use windtunnel_lesson::{LookOf, Motif, page};
+use windtunnel_shapes::Icon;
 
 use crate::article_figure::{self, Placed};
 use crate::catalog::Catalog;
 use crate::document::Page;
 use crate::guides;
 use crate::markdown::{self, TOUR};
-use crate::picture::brand;
+use crate::picture::{brand, icon, theme_button};
 
 /// A part of an article.
 pub(crate) enum Section {
@@ -34,14 +37,12 @@ pub(crate) struct Article {
 /// Returns the page of the tour.
 pub(crate) fn tour(catalog: &Catalog, is_draft: bool) -> Result<Page> {
     let article = Article::parse(&catalog.article(TOUR)?);
-    article.page(page::for_guide(TOUR), &html! {}, &html! {}, catalog, is_draft)
+    article.page(page::for_guide(TOUR), &chapter_list(None), &html! {}, catalog, is_draft)
 }
 
 /// Returns the page of a topic's chapter.
 pub(crate) fn chapter(topic: CourseTopic, catalog: &Catalog, is_draft: bool) -> Result<Page> {
-    let number = 1 + course::topics().take_while(|other| *other != topic).count();
-    let place =
-        html! { a href="./#learn" { "Chapter " (number) " of " (course::topics().count()) } };
+    let place = chapter_list(Some(topic));
     let article = Article::parse(&catalog.article(topic.name)?);
     article.page(page::for_chapter(topic.name), &place, &ending(topic, catalog), catalog, is_draft)
 }
@@ -80,6 +81,22 @@ impl Article {
         Self { title, lede, sections }
     }
 
+    /// Returns the icon of each app that has one in a figure of the article.
+    fn app_icons(&self, catalog: &Catalog) -> Result<BTreeMap<String, Motif>> {
+        let mut icons = BTreeMap::new();
+        for section in &self.sections {
+            let Section::Figure(placed) = section else { continue };
+            let figure = catalog.figure(&placed.file)?;
+            for app in &figure.topology.clients {
+                let name = app.name.rsplit('/').next().unwrap_or_default();
+                if let Some(motif) = figure.draw.looks.find(LookOf::App, name).motif {
+                    icons.entry(name.to_owned()).or_insert(motif);
+                }
+            }
+        }
+        Ok(icons)
+    }
+
     /// Returns its page. `place` stands beside the logo, and `ending` below the text.
     fn page(
         &self,
@@ -89,10 +106,11 @@ impl Article {
         catalog: &Catalog,
         is_draft: bool,
     ) -> Result<Page> {
+        let icons = self.app_icons(catalog)?;
         let mut text = String::new();
         for section in &self.sections {
             match section {
-                Section::Text(html) => text += html,
+                Section::Text(html) => text += &with_icons(html, &icons),
                 Section::Figure(placed) => {
                     let figure = article_figure::draw(placed, catalog, is_draft);
                     text += &figure.with_context(|| format!("{file}: {}", placed.file))?.0;
@@ -100,7 +118,10 @@ impl Article {
             }
         }
         let body = html! {
-            div .article { header { (brand()) (place) } main { (PreEscaped(text)) (ending) } }
+            div .article {
+                header { (brand()) (place) (theme_button()) }
+                main { (PreEscaped(text)) (ending) }
+            }
             script src="embed.js" defer {}
             script src="article.js" defer {}
         };
@@ -112,6 +133,40 @@ impl Article {
             picture: None,
             body,
         })
+    }
+}
+
+/// Puts an app's icon before its name, wherever a text has that as code.
+fn with_icons(html: &str, icons: &BTreeMap<String, Motif>) -> String {
+    let mut html = html.to_owned();
+    for (name, motif) in icons {
+        let plain = html! { code { (name) } };
+        let with_icon = html! { code { (icon(Icon::Motif(*motif))) (name) } };
+        html = html.replace(&plain.0, &with_icon.0);
+    }
+    html
+}
+
+/// Draws the folded list of all chapters. `current` is none in the tour.
+fn chapter_list(current: Option<CourseTopic>) -> Markup {
+    let number = course::topics().position(|topic| Some(topic) == current);
+    html! {
+        details .article__chapters {
+            summary {
+                @match number {
+                    Some(index) => { "Chapter " (index + 1) " of " (course::topics().count()) }
+                    None => "Chapters",
+                }
+            }
+            nav aria-label="Chapters" {
+                ol {
+                    @for topic in course::topics() {
+                        @let marker = (Some(topic) == current).then_some("page");
+                        li { a href=(page::for_chapter(topic.name)) aria-current=[marker] { (topic.title) } }
+                    }
+                }
+            }
+        }
     }
 }
 
@@ -197,12 +252,17 @@ fn ending(topic: CourseTopic, catalog: &Catalog) -> Markup {
                     dt { "Experiment" }
                     dd { a href=(playground) { (topic.title) " playground" } }
                 }
-                dt { "Step by step" }
+                dt { "Lessons" small { "guided, with questions and tasks" } }
                 dd { @for it in lessons { a href=(page::for_lesson(&it.file)) { (it.title) } } }
                 @if !talks.is_empty() {
-                    dt { "Talks" }
+                    dt { "Talks" small { "one failure each, as slides" } }
                     dd { @for it in talks { a href=(page::for_lesson(&it.file)) { (it.title) } } }
                 }
+            }
+            p {
+                "The simulator is checked against a real nats-server. See "
+                a href=(page::for_guide("simplified")) { "where the two differ" }
+                "."
             }
         }
     }

@@ -17,10 +17,12 @@ use windtunnel_samples::{self as samples, Code, Language};
 
 use crate::catalog::Catalog;
 
+/// The folder of the figures' images, for paper and for readers without scripts.
+pub(crate) const IMAGE_FOLDER: &str = "figures";
 /// The width of an article's column, in pixels.
 const COLUMN_WIDTH: f64 = 640.0;
-/// The usual height of a figure's caption and controls in that column, and that of its chart, in pixels.
-const CAPTION_AND_CONTROLS_HEIGHT: u32 = 102;
+/// The usual height of a figure's caption, timeline and controls, and that of its chart, in pixels.
+const CAPTION_AND_CONTROLS_HEIGHT: u32 = 144;
 const CHART_HEIGHT: u32 = 104;
 /// The characters that fit on a line of code in that column.
 const CODE_COLUMNS: usize = 72;
@@ -60,6 +62,9 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
         figure id=(name) data-presses=(presses(placed, figure)?) {
             wind-tunnel figure=(name) start=[embed.starts_by_itself.then_some("auto")]
                 initial-height=(height) title=(figure.title) { (placed.description) }
+            @if !is_draft {
+                noscript { img src={ (IMAGE_FOLDER) "/" (name) ".svg" } alt=(figure.title) loading="lazy"; }
+            }
             div .article__folds {
                 @if !codes.is_empty() {
                     details name=(name) { summary { "Code" (of_figure) } (listings(&codes)) }

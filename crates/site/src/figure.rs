@@ -2,7 +2,9 @@
 
 use maud::{Markup, html};
 use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
-use windtunnel_shapes::html::{caption, open_link, play_button, reset_button, skip_button};
+use windtunnel_shapes::html::{
+    back_button, caption, forward_button, open_link, play_button, reset_button, skip_button,
+};
 
 use crate::controls;
 use crate::picture::{chart, drawing, needing_styles, patterns, still};
@@ -19,11 +21,16 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
             }
             @if let Some(view) = &model.chart { (chart(view)) }
             div .figure__caption { (drawing(&caption(&model.caption))) }
+            div .figure__time {
+                (needing_styles(back_button(&model.playback)))
+                (drawing(&play_button(&model.playback)))
+                (needing_styles(forward_button(&model.playback)))
+                div .figure__track {}
+                (needing_styles(skip_button(false)))
+            }
             div .figure__bar {
                 @if let Some(view) = &model.controls { (controls::in_figure(view)) }
                 div .figure__tools {
-                    div .figure__skip { (needing_styles(skip_button(false))) }
-                    (drawing(&play_button(&model.playback)))
                     (drawing(&reset_button(model.controls.as_deref())))
                     (drawing(&open_link(address)))
                 }

@@ -33,9 +33,6 @@ use windtunnel_shapes::svg::{self, ColorScheme, Painter};
 use catalog::Catalog;
 use document::Page;
 
-/// The folder of the images with which `src/js/embed.js` prints our figures.
-const FIGURES: &str = "figures";
-
 /// Writes the start page, and a page for each chapter, figure, playground, lesson, talk and guide.
 #[derive(Parser)]
 struct Options {
@@ -61,7 +58,7 @@ fn main() -> Result<()> {
     if !draft {
         let css = style_sheets(&folder, &template)?;
         write_stills(&pages, &css, &folder)?;
-        write_figures(&catalog, &css, &folder.join(FIGURES))?;
+        write_figures(&catalog, &css, &folder.join(article_figure::IMAGE_FOLDER))?;
     }
     let pictures = folder.join(guide_pictures::FOLDER);
     fs::create_dir_all(&pictures)?;

@@ -110,3 +110,8 @@ pub(crate) fn brand() -> Markup {
 pub(crate) fn icon(icon: Icon) -> Markup {
     drawing(&windtunnel_shapes::icon(icon))
 }
+
+/// Returns the button that changes the theme, once a script or the engine has given it a handler.
+pub(crate) fn theme_button() -> Markup {
+    maud::html! { button type="button" #theme .btn.ghost.theme aria-label="Change the theme" { (icon(Icon::Theme)) } }
+}

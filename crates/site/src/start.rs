@@ -11,13 +11,12 @@ use windtunnel_lesson::course::{self, CourseTopic};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::{Player, start_page};
-use windtunnel_shapes::Icon;
 use windtunnel_text::count;
 
 use crate::catalog::Catalog;
 use crate::document::{Page, START};
 use crate::markdown::TOUR;
-use crate::picture::{MEDIUM, brand, icon};
+use crate::picture::{MEDIUM, brand, theme_button};
 use crate::{figure, guides, topic_pictures};
 
 /// The height of the figure's picture at which the topics still begin on a laptop's first screen.
@@ -117,9 +116,7 @@ fn header() -> Markup {
                 a .btn.ghost href="#embed" { "Embed" }
                 a .btn.ghost href="#guides" { "Guides" }
             }
-            span #theme-place {
-                button type="button" #theme .btn.ghost.theme aria-label="Change the theme" { (icon(Icon::Theme)) }
-            }
+            span #theme-place { (theme_button()) }
         }
     }
 }

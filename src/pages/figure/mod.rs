@@ -1,7 +1,8 @@
-//! A playground as a figure: its picture, one caption and a few controls. `crates/site/src/figure.rs`
-//! arranges the same parts, so that nothing moves when the engine takes over.
+//! A playground as a figure: its picture, one caption, a timeline and a few controls.
+//! `crates/site/src/figure.rs` arranges the same parts, so that nothing moves when the engine takes over.
 
 mod picture;
+mod time_row;
 
 use leptos::prelude::*;
 use windtunnel_lesson::third_party::link;
@@ -11,10 +12,8 @@ use windtunnel_shapes::html;
 use super::lesson::ThirdPartyNotes;
 use crate::actions::blocked::BlockedDialog;
 use crate::actions::share;
-use crate::browser::focus;
 use crate::browser::url_options::{UrlOptions, base_url, is_framed};
 use crate::controls::{self, ControlList, LiveChart};
-use crate::playback::SkipButton;
 use crate::stage::live_region::LiveRegion;
 use crate::state::handle::PlayerHandle;
 use crate::state::host;
@@ -23,6 +22,7 @@ use crate::state::opener::progress_view;
 use crate::widgets::svg::{Markup, fixed_markup};
 use crate::widgets::translation::{phrase, replaced};
 use picture::Picture;
+use time_row::TimeRow;
 
 const NO_PLAYGROUND: &str =
     "Only a playground can be a figure. Remove the option \"figure\" to show this content.";
@@ -74,7 +74,6 @@ pub(super) fn Figure(
     let caption = Memo::new(move |_| player.model.read().caption.clone());
     let notice = Memo::new(move |_| player.model.read().notice.clone());
     let busy = Memo::new(move |_| player.model.read().playback.busy.clone());
-    let skipped = Memo::new(move |_| player.model.read().playback.skipped.clone());
     let controls = controls::current(player);
     // Encoding a run takes time, so it waits until the link is about to be used.
     let href = RwSignal::new("./".to_owned());
@@ -91,14 +90,10 @@ pub(super) fn Figure(
                 })}
                 {progress_view(busy.into(), "busy", move || player.dispatch(PlayerCommand::Cancel))}
             </div>
+            <TimeRow/>
             <div class="figure__bar">
                 <ControlList is_figure=true/>
                 <div class="figure__tools">
-                    <div class="figure__skip">
-                        <SkipButton/>
-                        <p role="status">{move || skipped.get().map(phrase)}</p>
-                    </div>
-                    {play_button(player)}
                     <Markup shape=move || html::reset_button(controls.read().as_deref()) on:click=move |_| reset()/>
                     <Markup
                         shape=move || html::open_link(&href.read())
@@ -112,16 +107,4 @@ pub(super) fn Figure(
         </div>
     }
     .into_any()
-}
-
-/// Draws *Pause* or *Play*, and moves the focus on when the button disappears.
-fn play_button(player: PlayerHandle) -> impl IntoView {
-    let can_pause = Memo::new(move |_| player.model.read().playback.can_pause);
-    Effect::new(move || {
-        if !can_pause.get() && focus::is_focused("#figure-play") {
-            focus::move_to_stage();
-        }
-    });
-    let shape = move || html::play_button(&player.model.read().playback);
-    view! { <Markup shape on:click=move |_| player.dispatch(PlayerCommand::Toggle)/> }
 }

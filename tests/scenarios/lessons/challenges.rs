@@ -91,7 +91,8 @@ fn each_challenge_fails_at_first_and_leads_on_only_when_all_tests_pass() {
         assert!(design_of(&mut learner).is_outdated);
         assert_eq!(learner.panel().next, NextStep::Do, "the solution is tested too");
         assert!(!run_tests(&mut learner).contains(&false), "{}", lesson.file);
-        assert_eq!(design_of(&mut learner).watched, None);
+        let design = design_of(&mut learner);
+        assert_eq!(design.watched, Some(design.tests.len() - 1), "a run shows that it works");
         learner.finish();
     }
 }

@@ -12,6 +12,7 @@ use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_model::LayoutHints;
+use windtunnel_panels::explain::Pointer;
 use windtunnel_player::{Player, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 use windtunnel_testing::{read_content, worlds};
@@ -75,6 +76,7 @@ impl Script {
             "look" | "watch" | "results" => {}
             "choose" => _ = choose(&mut writer.player, rest),
             "controls" => write_controls(writer),
+            "ask" => write_explanations(writer),
             "hop" => writer.hop_to_end(),
             "type" => writer.player.enter(rest),
             "what" if rest == "if prepared" => super::what_if::write_scoreboards(writer, false),
@@ -90,7 +92,7 @@ impl Script {
             }
         }
         let immediate =
-            ["look", "figure", "controls", "choose", "results", "select", "inspect", "what"];
+            ["look", "ask", "figure", "controls", "choose", "results", "select", "inspect", "what"];
         let model = writer.watch(if immediate.contains(&verb) { 0.0 } else { seconds });
         match verb {
             "look" | "watch" | "use" | "choose" => writer.write_stage(&model),
@@ -160,6 +162,21 @@ fn write_controls(writer: &mut Writer) {
         labels.push("Start again".to_owned());
     }
     writer.write("controls", labels.join(" | "));
+}
+
+/// Asks about each part of a figure's picture, as the arrow keys do, and writes the answers.
+fn write_explanations(writer: &mut Writer) {
+    let mut seen = Vec::new();
+    loop {
+        writer.player.dispatch(PlayerCommand::Ask(Pointer::Next));
+        let explanation = writer.player.view_model().explanation.expect("an explanation");
+        if seen.contains(&explanation) {
+            break;
+        }
+        writer.write("tip", format!("{} | {}", explanation.title, explanation.text));
+        seen.push(explanation);
+    }
+    writer.player.dispatch(PlayerCommand::Ask(Pointer::Away));
 }
 
 /// Uses a control as in `Put with key=db.port value=1`, and returns its label.

@@ -13,6 +13,7 @@ use windtunnel_engine::world::{ClusterId, Input};
 use windtunnel_lesson::controls::Values;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{LayoutHints, Pace};
+use windtunnel_panels::explain::Pointer;
 use windtunnel_query::Entity;
 
 /// Something that the user asks of the player. Requests are executed one after the other.
@@ -56,7 +57,7 @@ pub enum PlayerCommand {
     Play,
     /// Stops virtual time.
     Pause,
-    /// Plays if paused, pauses if playing.
+    /// Plays if paused, pauses if playing. A figure in which nothing more happens plays its last press again.
     Toggle,
     /// Skips to the end of what is being shown, or of a long wait.
     Skip,
@@ -154,6 +155,8 @@ pub enum PlayerCommand {
     Select(Option<Entity>),
     /// Highlights the thing under the pointer or with the keyboard focus, or nothing.
     Hover(Option<Entity>),
+    /// Explains a part of a figure's picture, or ends that.
+    Ask(Pointer),
     /// Stops long work at the moment that is on screen, and drops the commands that wait for it.
     Cancel,
     /// Sets the size of the drawing area.
@@ -182,6 +185,7 @@ impl PlayerCommand {
                 | Self::FoldLanes(..)
                 | Self::Select(_)
                 | Self::Hover(_)
+                | Self::Ask(_)
                 | Self::SetHints(_)
                 | Self::SetReducedMotion(_)
                 | Self::SetPace(_)

@@ -2,6 +2,7 @@
 
 pub mod activity;
 pub mod app_streams;
+pub mod awaited_ack;
 pub mod busy;
 pub mod calls;
 pub mod holding;

@@ -1,4 +1,4 @@
-//! The caption of a figure, and the tools beside its controls.
+//! The caption of a figure, the buttons of its timeline, and the tools beside its controls.
 
 use windtunnel_model::controls::ControlsView;
 use windtunnel_model::{Caption, CaptionSpan, Icon, PlaybackView};
@@ -28,14 +28,41 @@ pub fn skip_button(can_skip: bool) -> Shape {
         .children([span("Skip ahead"), icon(Icon::Skip)])
 }
 
-/// Draws *Pause* or *Play*, while something runs by itself. Before the first press, *Play* stands out.
+/// Draws *Step back*, which keeps its room until there is something to go back to.
+pub fn back_button(playback: &PlaybackView) -> Shape {
+    step_button("figure-back", "Step back", Icon::Back, playback, playback.can_back)
+}
+
+/// Draws *Step forward*, which appears together with *Step back*.
+pub fn forward_button(playback: &PlaybackView) -> Shape {
+    step_button("figure-forward", "Step forward", Icon::Forward, playback, playback.can_forward)
+}
+
+fn step_button(
+    id: &'static str,
+    label: &'static str,
+    sign: Icon,
+    playback: &PlaybackView,
+    is_enabled: bool,
+) -> Shape {
+    element("button", classes("btn ghost", &[("absent", !playback.has_past())]))
+        .attr("type", "button")
+        .attr("id", id)
+        .attr("aria-label", label)
+        .attr("title", label)
+        .optional_attr("aria-disabled", (!is_enabled).then_some("true"))
+        .child(icon(sign))
+}
+
+/// Draws *Pause* or *Play*, once anything can move. Before the first press, *Play* stands out.
 pub fn play_button(playback: &PlaybackView) -> Shape {
     let (action, label, sign) = if playback.playing {
         ("pause", "Pause", Icon::Pause)
     } else {
         ("play", "Play", Icon::Play)
     };
-    let flags = [("absent", !playback.can_pause), ("waiting", playback.is_waiting_figure())];
+    let can_move = playback.can_pause || playback.playing || playback.has_past();
+    let flags = [("absent", !can_move), ("waiting", playback.is_waiting_figure())];
     element("button", classes("btn ghost", &flags))
         .attr("type", "button")
         .attr("id", "figure-play")

@@ -16,7 +16,9 @@ use crate::shape::Shape;
 use crate::svg::Escaped;
 
 pub use controls::{button, control_class, heading, setting};
-pub use figure::{caption, open_link, play_button, reset_button, skip_button};
+pub use figure::{
+    back_button, caption, forward_button, open_link, play_button, reset_button, skip_button,
+};
 pub use status_table::status_table;
 
 /// Draws the logo and the name, as a link to the start page.

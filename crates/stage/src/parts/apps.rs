@@ -10,6 +10,7 @@ use windtunnel_model::{
 };
 use windtunnel_query::Entity;
 use windtunnel_query::apps::activity;
+use windtunnel_query::apps::awaited_ack::AwaitedAck;
 use windtunnel_query::apps::holding::Holding;
 use windtunnel_query::outages::faults;
 use windtunnel_text::count;
@@ -138,8 +139,8 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
     let icon_y = rect.y + if has_body { 16.0 } else { rect.h / 2.0 };
     let fault = if is_fault_told { None } else { mark(cx.names, cx.faults, process, rect.w) };
-    let fault =
-        fault.or_else(|| awaited_ack::is_lost(world, process).then(|| "ack lost".to_owned()));
+    let has_lost_ack = AwaitedAck::find(world, process).is_some_and(|it| it.is_lost);
+    let fault = fault.or_else(|| has_lost_ack.then(|| "ack lost".to_owned()));
     let mut pill = AppPill {
         selected: cx.selected.is_focus(&entity),
         highlighted: cx.hovered.process(process),

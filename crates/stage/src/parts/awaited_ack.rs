@@ -1,14 +1,11 @@
 //! A publisher that waits for an ack. It still holds its message, and a ring runs down to its timeout.
 
-use std::ops::Range;
-
-use windtunnel_engine::client::{Activity, Call, Client, Draft};
-use windtunnel_engine::kernel::{ProcId, Time};
-use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{OutcomeReason, StreamKey};
+use windtunnel_engine::client::{Activity, Client};
+use windtunnel_engine::world::results::StreamKey;
 use windtunnel_model::{
     AppPill, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook, Tone,
 };
+use windtunnel_query::apps::awaited_ack::AwaitedAck;
 
 use super::context::{Paint, StageContext};
 use super::places::AppPlace;
@@ -22,8 +19,6 @@ const RING_RADIUS: f64 = 8.0;
 const GAP: f64 = 6.0;
 /// The width of both together.
 const WIDTH: f64 = TOKEN_SIZE + 2.0 * RING_RADIUS + 2.0 * GAP;
-/// The number of an app's latest calls among which its publish is searched.
-const MAX_CALLS: usize = 8;
 
 /// Adds the message and the ring of an app that writes. Their room is kept while it does not wait, so that no
 /// label moves with each publish.
@@ -38,10 +33,10 @@ pub(super) fn add(
     };
     let Some(room) = room(cx, placer, place, card) else { return };
     let world = cx.world();
-    let Some(client) = world.client(place.process).filter(|_| world.is_up(place.process)) else {
+    let Some(client) = world.client(place.process) else { return };
+    let Some(AwaitedAck { message, during, .. }) = AwaitedAck::find(world, place.process) else {
         return;
     };
-    let Some((message, during)) = open_publish(client) else { return };
     let key = StreamKey { jetstream: world.jetstream_of(place.process), name: stream.clone() };
     let tints = cx.tints.borrow();
     let topic = tints.topic(world, &key, None, &message.subject, message.text.as_bytes());
@@ -58,24 +53,6 @@ pub(super) fn add(
         during,
         text: take_status(client, card, room),
     });
-}
-
-/// Returns whether an app still waits for an ack that the network has dropped.
-pub(super) fn is_lost(world: &World, app: ProcId) -> bool {
-    let request = world.traffic_of(app).and_then(|it| it.requests.iter().next_back());
-    let is_dropped = request.is_some_and(|it| {
-        matches!(it.reason, Some(OutcomeReason::Dropped { is_answer: true, .. }))
-    });
-    is_dropped && world.is_up(app) && world.client(app).and_then(open_publish).is_some()
-}
-
-/// Returns the message for whose ack a client waits, and the time of that wait.
-fn open_publish(client: &Client) -> Option<(&Draft, Range<Time>)> {
-    let mut calls = client.ops().rev().take(MAX_CALLS).filter(|(_, op)| op.part_of.is_none());
-    calls.find_map(|(_, op)| match &*op.call {
-        Call::JsPublish { message, .. } => Some((message, op.ack_wait()?)),
-        _ => None,
-    })
 }
 
 /// Returns the room beside a card, or else at its right end.

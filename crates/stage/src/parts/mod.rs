@@ -28,6 +28,7 @@ mod elections;
 mod equal_columns;
 mod family;
 mod fault_mark;
+pub mod flight_steps;
 mod flow_status;
 mod flows;
 mod fullness;

@@ -8,21 +8,23 @@ use crate::player::runner::modes::{Mode, Testing};
 use crate::player::timeline::Destination;
 
 impl Player {
-    /// Tests the design that the learner sees, and plays the first test that fails.
+    /// Tests the design that the learner sees, and plays the first test that fails, or else the last.
     pub(super) fn run_tests(&mut self) {
         self.runner.go_to_design(&mut self.playback);
         self.runner.then("run the tests", |player| {
             if let Some(testing) = Testing::new(&player.playback) {
                 player.playback.lesson.set_tested_design(None);
                 player.runner.set_mode(Mode::Test(Box::new(testing)), &mut player.playback);
-                player.runner.then("watch the first failure", Self::watch_first_failure);
+                player.runner.then("watch a test", Self::watch_decisive_test);
             }
         });
     }
 
-    fn watch_first_failure(&mut self) {
+    fn watch_decisive_test(&mut self) {
         let Some(design) = self.playback.lesson.tested_design() else { return };
-        if let Some(test) = design.results.iter().position(|it| !it.judgement.has_passed) {
+        let failure = design.results.iter().position(|it| !it.judgement.has_passed);
+        // A design's own world is idle, so only the run of a test shows that it works.
+        if let Some(test) = failure.or(design.results.len().checked_sub(1)) {
             self.watch_test(test);
         }
     }

@@ -9,6 +9,7 @@
 mod actions;
 mod console;
 mod design;
+mod figure;
 mod follow;
 mod lessons;
 mod navigate;
@@ -127,6 +128,7 @@ impl Player {
             self.playback.preferences.is_by_hop = false;
         }
         let Some(command) = self.execute_following(command) else { return };
+        let Some(command) = self.execute_in_figure(command) else { return };
         let Self { playback: Playback { timeline, .. }, view, .. } = self;
         let branch = timeline.branch();
         match command {
@@ -190,6 +192,7 @@ impl Player {
             PlayerCommand::Choose { name, value } => self.playback.choose(name, value),
             PlayerCommand::Fold(cluster) => view.fold(cluster),
             PlayerCommand::Hover(entity) => view.set_hover(entity),
+            PlayerCommand::Ask(pointer) => view.ask(pointer, &mut self.playback),
             PlayerCommand::SetHints(hints) => view.hints = hints,
             PlayerCommand::SetReducedMotion(reduced) => {
                 self.playback.preferences.reduced_motion = reduced

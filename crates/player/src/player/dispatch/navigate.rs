@@ -118,6 +118,9 @@ impl Player {
     pub(super) fn next_part(&mut self) {
         let timeline = &self.playback.timeline;
         let lesson = &self.playback.lesson;
+        if lesson.is_designing(timeline) && lesson.has_passed_design(timeline) {
+            return self.dispatch_lesson(LessonCommand::Next);
+        }
         if self.runner.shows_highlights() && !self.is_beside_presentation() {
             return self.runner.skip_highlights(&mut self.playback);
         }
@@ -140,12 +143,11 @@ impl Player {
             // The presenter has finished an experiment beside the lesson.
             return self.return_to_lesson();
         }
-        let is_solved = lesson.is_designing(timeline) && lesson.has_passed_design(timeline);
         let command = match lesson.wait_reason(timeline) {
             // The presenter has gone back.
             None if self.repeat_part() => return,
             Some(WaitReason::Choice(item)) => LessonCommand::Choose(item, None),
-            Some(WaitReason::Goal(_)) if !is_solved => LessonCommand::DoIt,
+            Some(WaitReason::Goal(_)) => LessonCommand::DoIt,
             Some(WaitReason::Stuck | WaitReason::End) => return,
             _ => LessonCommand::Next,
         };

@@ -55,7 +55,10 @@ impl Player {
         let Playback { presses, timeline, .. } = &mut self.playback;
         if self.view.hints.is_figure && presses.is_busy(&controls, index, timeline) {
             if controls.all.get(index).is_some_and(Control::sets_value) {
-                presses.postpone(index, values.clone());
+                if !timeline.at_head() {
+                    self.playback.prepare_for_input();
+                }
+                self.playback.presses.postpone(index, values.clone());
             }
             // In a paused figure, the control would stay busy.
             if !self.runner.is_showing() {
@@ -104,6 +107,7 @@ impl Player {
         if self.fresh_start.is_due(&self.playback.timeline)
             && self.view.hints.is_figure
             && matches!(self.runner.mode, Mode::Clock(_))
+            && !self.playback.timeline.is_in_past()
         {
             self.start_afresh();
         }

@@ -4,6 +4,7 @@
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::ItemId;
+use windtunnel_lesson::Judgement;
 use windtunnel_lesson::design::TestResult;
 use windtunnel_model::lesson::{LessonView, NextStep};
 use windtunnel_panels::lesson_panel::test_result;
@@ -95,6 +96,12 @@ impl LessonRunner {
     pub(crate) fn is_building_design(&self, timeline: &Timeline) -> bool {
         self.watched_test(timeline).is_some()
             && self.design.as_ref().is_some_and(|it| timeline.world().position() <= it.built_at)
+    }
+
+    /// Returns the verdict of the watched test, once its run is over.
+    pub(crate) fn watched_verdict(&self, timeline: &Timeline) -> Option<&Judgement> {
+        let result = self.design.as_ref()?.results.get(self.watched_test(timeline)?)?;
+        (timeline.at_head() && self.watch_wakes_at(timeline).is_none()).then_some(&result.judgement)
     }
 
     /// Returns the time of the next input of the watched run, or else of its end; none once it is over.

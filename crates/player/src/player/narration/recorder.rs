@@ -340,9 +340,12 @@ impl Recorder {
                 // It still counts towards the limit of routine moments.
                 new = Moment::without_story(new.cursor, new.leaves);
             }
+            if let Some(story) = &new.story {
+                timeline.add_track_mark(story);
+            }
         }
         recording.push(new);
-        if world.now() > recording.from.at + MAX_PART_DURATION {
+        if timeline.world().now() > recording.from.at + MAX_PART_DURATION {
             self.flush(timeline, policy.telling);
         }
     }

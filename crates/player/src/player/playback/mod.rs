@@ -285,16 +285,23 @@ impl Playback {
 
     /// Applies the inputs of the commands of controls that are due.
     fn poll_presses(&mut self) {
-        while self.timeline.at_head() {
+        if !self.timeline.at_head() {
+            return;
+        }
+        let position = self.world().position();
+        loop {
             let inputs = self.presses.poll(&mut self.timeline);
             if inputs.is_empty() {
                 break;
             }
             self.apply_inputs(inputs);
         }
+        if self.playground.is_none() {
+            return;
+        }
+        self.presses.take_snapshot(&self.timeline, self.timeline.world().position() > position);
         // After a pause, no summary tells of the rest of a press, so its last moment explains the failure.
-        if self.playground.is_some()
-            && self.recorder.summary().is_none()
+        if self.recorder.summary().is_none()
             && self.timeline.last_failure().is_some_and(|it| it.is_at(self.timeline.cursor()))
         {
             self.flush_moments();
@@ -351,12 +358,12 @@ impl Playback {
             return;
         }
         let previous_branch = self.timeline.branch();
-        self.presses.clear();
         if is_rest_unseen {
             self.timeline.cut();
         } else {
             self.timeline.fork();
         }
+        self.presses.continue_on_fork(previous_branch, &self.timeline);
         self.lesson.forget_later(&self.timeline, previous_branch);
     }
 

@@ -1,5 +1,6 @@
 //! Starts a figure afresh when it has run for long. A run remembers its moments and all its messages, so that
-//! the user can go back in it. A figure may be left running for hours, and no one goes back there.
+//! the user can go back in it. A figure may be left running for hours, and its track shows only the last
+//! minute.
 
 use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
 use windtunnel_model::{Caption, CaptionSpan};

@@ -1,21 +1,33 @@
 //! The presses of controls that are under way. Each runs its own commands in order, concurrently with the
 //! other presses.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::Input;
 use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_lesson::{Press, PressError};
 
-use crate::player::timeline::Timeline;
 use crate::player::timeline::presses::PressStart;
+use crate::player::timeline::{Cursor, Timeline};
+
+/// The most snapshots that are kept. Each press in one holds a world.
+const MAX_SNAPSHOTS: usize = 200;
+
+/// The presses that were running from one moment on.
+#[derive(Debug)]
+struct Snapshot {
+    from: Cursor,
+    running: Vec<Press>,
+}
 
 /// The presses that have not ended, and the error of the last one.
 #[derive(Debug, Default)]
 pub(crate) struct Presses {
     /// The presses, the latest last.
     running: Vec<Press>,
+    /// Their earlier states, oldest first, so that a branch from the past can complete them.
+    snapshots: VecDeque<Snapshot>,
     /// The branch at whose end they run.
     branch: Option<BranchId>,
     refusal: Option<PressError>,
@@ -51,7 +63,43 @@ impl Presses {
     pub(crate) fn is_busy(&self, controls: &Controls, index: usize, timeline: &Timeline) -> bool {
         let conflicts =
             |it: &Press| it.conflicts_with(controls, index, timeline.console(), timeline.world());
-        timeline.at_head() && self.is_running(timeline) && self.running.iter().any(conflicts)
+        self.running_at_cursor(timeline).iter().any(conflicts)
+    }
+
+    /// Returns the presses that are running at the cursor, which may be in the past.
+    pub(crate) fn running_at_cursor(&self, timeline: &Timeline) -> &[Press] {
+        if self.branch != Some(timeline.branch()) {
+            return &[];
+        }
+        if timeline.at_head() {
+            return &self.running;
+        }
+        let snapshot = self.snapshots.iter().rfind(|it| it.from <= timeline.cursor());
+        snapshot.map_or(&[], |it| &it.running)
+    }
+
+    /// Remembers the state of the presses, if they have applied inputs, or one has begun or ended.
+    pub(crate) fn take_snapshot(&mut self, timeline: &Timeline, has_applied_inputs: bool) {
+        let count_before = self.snapshots.back().map_or(0, |it| it.running.len());
+        if !has_applied_inputs && count_before == self.running.len() {
+            return;
+        }
+        if self.snapshots.len() == MAX_SNAPSHOTS {
+            self.snapshots.pop_front();
+        }
+        self.snapshots
+            .push_back(Snapshot { from: timeline.cursor(), running: self.running.clone() });
+    }
+
+    /// Continues on the new branch of a timeline what was running when that left the branch `before`.
+    pub(crate) fn continue_on_fork(&mut self, before: BranchId, timeline: &Timeline) {
+        let Self { mut snapshots, branch, .. } = std::mem::take(self);
+        if branch == Some(before) {
+            snapshots.retain(|it| it.from <= timeline.cursor());
+            self.running = snapshots.back().map(|it| it.running.clone()).unwrap_or_default();
+            self.snapshots = snapshots;
+            self.branch = Some(timeline.branch());
+        }
     }
 
     /// Ends the presses that wait for a condition which a use of this control could meet in their place.
@@ -154,6 +202,7 @@ impl Presses {
     fn forget_other_branch(&mut self, timeline: &Timeline) {
         if self.branch != Some(timeline.branch()) {
             self.running.clear();
+            self.snapshots.clear();
             self.postponed.clear();
         }
     }

@@ -11,6 +11,7 @@ mod cures;
 mod diagnoses;
 mod elections;
 mod failover;
+mod figure_timeline;
 mod figures;
 mod first_world;
 mod follow;

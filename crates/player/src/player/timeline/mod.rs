@@ -10,6 +10,7 @@ pub(super) mod presses;
 mod recompute;
 mod samples;
 pub(super) mod scale;
+pub(super) mod track;
 mod turns;
 
 use std::sync::Arc;
@@ -50,6 +51,8 @@ struct BranchState {
     moments: Moments,
     presses: PressLog,
     samples: samples::Samples,
+    /// The latest time from which the cursor has gone back. It may lie after the last event.
+    left_at: Time,
     /// The memory that it shares with the branch that it has left, in bytes.
     shared_memory: u64,
 }
@@ -65,6 +68,7 @@ impl BranchState {
             moments: Moments::default(),
             presses: PressLog::default(),
             samples: samples::Samples::default(),
+            left_at: Time::default(),
             shared_memory: 0,
         }
     }
@@ -72,7 +76,7 @@ impl BranchState {
     /// Returns the state of a branch that leaves this one at a place.
     fn fork(&self, end: Cursor) -> Self {
         let position = end.position;
-        let mut fork = Self { index: self.index.fork(position), ..self.clone() };
+        let mut fork = Self { index: self.index.fork(position), left_at: end.at, ..self.clone() };
         fork.console.forget_after(position);
         fork.moments.truncate(end);
         fork.presses.truncate(end);
@@ -143,6 +147,16 @@ impl Timeline {
     pub(super) fn end(&self) -> Cursor {
         let head = self.history.head();
         Cursor { position: head.position(), at: head.now() }
+    }
+
+    /// Returns the latest time that the current branch has reached, wherever the cursor is now.
+    pub(super) fn furthest_time(&self) -> Time {
+        self.end().at.max(self.branches[self.branch().0].left_at)
+    }
+
+    /// Returns whether the user has seen a later moment of this branch, even if no event lies in between.
+    pub(super) fn is_in_past(&self) -> bool {
+        !self.at_head() || self.world().now() < self.furthest_time()
     }
 
     /// Returns whether there is no memory to go on from here: for this run, or for all branches together.
@@ -276,6 +290,7 @@ impl Timeline {
         if branch != self.branch() {
             self.followed = None;
         }
+        self.state_mut().left_at = self.furthest_time();
         let index = &self.branches[branch.0].index;
         let position = match destination {
             Destination::Position(position) | Destination::Cursor(Cursor { position, .. }) => {
@@ -319,6 +334,7 @@ impl Timeline {
         self.copy_state(before, left, memory);
         // More time may have passed at this position before the user went back to it.
         self.state_mut().samples.forget_values_after(left.at);
+        self.state_mut().left_at = left.at;
         self.record()
     }
 

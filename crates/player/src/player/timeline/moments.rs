@@ -104,6 +104,7 @@ impl Moment {
     }
 
     /// Returns the label of its story.
+    #[cfg(test)]
     pub(crate) fn label(&self) -> &str {
         self.story.as_ref().map_or("", |story| &story.label)
     }

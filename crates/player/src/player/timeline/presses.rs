@@ -6,8 +6,8 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use windtunnel_captions::StoryRole;
-use windtunnel_engine::kernel::{EventId, EventKind, ProcId};
+use windtunnel_captions::{MIN_SHOWN_WEIGHT, Story, StoryRole};
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Time};
 use windtunnel_engine::world::World;
 use windtunnel_lesson::PressError;
 use windtunnel_lesson::captions::{Captions, TrueCaptions};
@@ -19,6 +19,8 @@ use super::{Cursor, Timeline};
 
 /// The most presses that a branch remembers. With an author's captions, each holds a world.
 const MAX_PRESSES: usize = 100;
+/// The most marks of a press. Beyond them, only a new label gets one.
+const MAX_MARKS: usize = 64;
 
 /// The point of a branch at which a control was used.
 #[derive(Debug, Clone, Copy)]
@@ -94,6 +96,26 @@ struct Look {
     true_captions: TrueCaptions,
 }
 
+/// Something that has happened since a press, as the track of a figure marks it.
+#[derive(Debug, Clone)]
+pub(crate) struct TrackMark {
+    pub(super) position: u64,
+    pub(crate) at: Time,
+    /// One to three words.
+    pub(super) label: String,
+    pub(crate) sentence: String,
+    pub(super) weight: u8,
+    pub(super) is_fault: bool,
+}
+
+/// The stretch from one press to the next.
+pub(crate) struct PressStretch<'a> {
+    /// The place just before the press; none before the first one.
+    pub(crate) press: Option<Cursor>,
+    pub(super) next_press_at: Option<Time>,
+    pub(crate) marks: &'a [TrackMark],
+}
+
 /// A press, and what followed until the next one.
 #[derive(Debug, Clone, Default)]
 struct PressRecord {
@@ -104,6 +126,7 @@ struct PressRecord {
     context: Option<Context>,
     failures: Vec<Failure>,
     looks: Vec<Look>,
+    marks: Vec<TrackMark>,
 }
 
 /// The presses of one branch.
@@ -136,6 +159,7 @@ impl PressLog {
         let last = self.last_mut();
         last.failures.retain(|failure| failure.failed_at <= end);
         last.looks.retain(|look| look.position <= end.position);
+        last.marks.retain(|mark| mark.position <= end.position);
     }
 }
 
@@ -178,6 +202,46 @@ impl Timeline {
         let failures = &mut self.state_mut().presses.last_mut().failures;
         failures.pop_if(|last| last.failed_at == failure.failed_at);
         failures.push(failure);
+    }
+
+    /// Records a mark for the story of the latest step, unless that is a detail, or nothing was pressed.
+    pub(crate) fn add_track_mark(&mut self, story: &Story) {
+        let Cursor { position, at } = self.cursor();
+        let Some(PressRecord { marks, .. }) = self.state_mut().presses.presses.back_mut() else {
+            return;
+        };
+        let is_detail = story.weight < MIN_SHOWN_WEIGHT || story.role == StoryRole::Detail;
+        let is_full = marks.len() >= MAX_MARKS && marks.iter().any(|it| it.label == story.label);
+        if is_detail || is_full {
+            return;
+        }
+        marks.push(TrackMark {
+            position,
+            at,
+            label: story.label.clone(),
+            sentence: story.caption.text(),
+            weight: story.weight,
+            is_fault: story.caption.fault,
+        });
+    }
+
+    /// Returns the stretches of the remembered presses, oldest first.
+    pub(crate) fn press_stretches(&self) -> impl DoubleEndedIterator<Item = PressStretch<'_>> {
+        let presses = &self.branches[self.branch().0].presses.presses;
+        presses.iter().enumerate().map(|(index, press)| PressStretch {
+            press: Some(press.cursor),
+            next_press_at: presses.get(index + 1).map(|next| next.cursor.at),
+            marks: &press.marks,
+        })
+    }
+
+    /// Returns the stretch that has the cursor. The place just before a press belongs to that press.
+    pub(crate) fn press_stretch(&self) -> PressStretch<'_> {
+        let found = self.press_stretches().rfind(|it| it.press <= Some(self.cursor()));
+        found.unwrap_or_else(|| {
+            let first = self.press_stretches().next().and_then(|it| it.press);
+            PressStretch { press: None, next_press_at: first.map(|it| it.at), marks: &[] }
+        })
     }
 
     /// Records what the events from `first` on, which are new, mean for the author's captions.

@@ -91,9 +91,17 @@ impl Timeline {
     }
 
     /// Returns the chart up to a time at or shortly before the cursor. Unless `is_exact`, its value may be
-    /// that of the last sample.
-    pub(crate) fn chart_view(&self, now: Time, width: f64, is_exact: bool) -> Option<ChartView> {
+    /// that of the last sample. If `end` is later than that time, the line goes on to `end`, and has a cursor.
+    pub(crate) fn chart_view(
+        &self,
+        now: Time,
+        end: Time,
+        width: f64,
+        is_exact: bool,
+    ) -> Option<ChartView> {
         let chart = Arc::clone(self.chart.as_ref()?);
+        let cursor = (end > now).then_some(now);
+        let now = end.clamp(now, now + ChartView::WINDOW);
         let Samples { values, marks } = &self.branches[self.branch().0].samples;
         let last = interval_of(now);
         let oldest = values.range(..=last).next().map_or(last, |(number, _)| *number);
@@ -102,16 +110,20 @@ impl Timeline {
         for (number, value) in values.range(first..=last) {
             samples[(number - first) as usize] = *value;
         }
-        let value = match values.get(&last) {
+        let value = match values.get(&interval_of(cursor.unwrap_or(now))) {
             Some(sample) if !is_exact => *sample,
             _ => chart.value(self.world()),
         };
         let marks = marks.iter().filter(|(position, mark)| {
-            *position < self.world().position() && now.since(mark.at) <= ChartView::WINDOW
+            let is_reached = match cursor {
+                Some(_) => mark.at <= now,
+                None => *position < self.world().position(),
+            };
+            is_reached && now.since(mark.at) <= ChartView::WINDOW
         });
         let marks = marks.map(|(_, mark)| mark.clone()).collect();
         let first_at = Time(first * INTERVAL_NS);
-        Some(ChartView { chart, value, now, first_at, samples, marks, width })
+        Some(ChartView { chart, value, now, cursor, first_at, samples, marks, width })
     }
 
     /// Lets time pass from sample to sample, up to `limit` or to the next event or input.

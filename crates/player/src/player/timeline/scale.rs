@@ -2,6 +2,7 @@
 //! few are far enough apart for their labels; all earlier ones share the rest.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use windtunnel_model::{TimelineEvent, TimelineLabel};
 
@@ -113,8 +114,7 @@ impl<'a> Scale<'a> {
         let earlier = earlier.filter_map(|chunk| chunk.iter().copied().max_by_key(rank_in_chunk));
         let mut marked: Vec<usize> = earlier.chain(latest.iter().copied()).collect();
         marked.sort_by_key(|index| Reverse(rank(index)));
-        // The middle and half the width of each label so far.
-        let mut placed_labels: Vec<(f64, f64)> = Vec::new();
+        let mut labels = LabelPlacer::new(width);
         let mut events: Vec<TimelineEvent> = Vec::new();
         for index in marked {
             let moment = &self.moments[index];
@@ -124,22 +124,10 @@ impl<'a> Scale<'a> {
             };
             let is_revealed = self.is_journey || index < seen;
             let story = if is_revealed { moment.story.as_ref() } else { None };
-            let half_width = (moment.label().chars().count() as f64 * LETTER_WIDTH + LABEL_GAP)
-                / 2.0
-                / width.max(1.0);
-            // A label near an end is shifted so that it does not stick out.
-            let middle = place.min(1.0 - half_width).max(half_width);
-            let fits = story.is_some()
-                && placed_labels.iter().all(|(at, other_half_width)| {
-                    (at - middle).abs() >= half_width + other_half_width
-                });
-            if fits {
-                placed_labels.push((middle, half_width));
-            }
             events.push(TimelineEvent {
                 place,
                 position,
-                label: fits.then(|| TimelineLabel { text: moment.label().to_owned(), middle }),
+                label: story.and_then(|story| labels.place(&story.label, place)),
                 caption: story.map(|story| story.caption.text()),
                 fault: story.is_some() && moment.is_fault(),
                 past: index < passed,
@@ -149,6 +137,38 @@ impl<'a> Scale<'a> {
         events.sort_by_key(|event| event.position);
         events
     }
+}
+
+/// Places the labels of marks, so that none touches an earlier one.
+pub(super) struct LabelPlacer {
+    /// The width of the timeline in pixels.
+    width: f64,
+    /// The parts of the timeline, 0 to 1, that have a label.
+    taken: Vec<Range<f64>>,
+}
+
+impl LabelPlacer {
+    pub(super) fn new(width: f64) -> Self {
+        Self { width: width.max(1.0), taken: Vec::new() }
+    }
+
+    /// Returns the label for a mark at a place; none if there is no room.
+    pub(super) fn place(&mut self, text: &str, place: f64) -> Option<TimelineLabel> {
+        let half = label_width(text) / 2.0 / self.width;
+        // A label near an end is shifted so that it does not stick out.
+        let middle = place.min(1.0 - half).max(half);
+        let room = middle - half..middle + half;
+        if self.taken.iter().any(|other| other.start < room.end && room.start < other.end) {
+            return None;
+        }
+        self.taken.push(room);
+        Some(TimelineLabel { text: text.to_owned(), middle })
+    }
+}
+
+/// Returns the width that a label takes, with the gap beside it, in pixels.
+pub(super) fn label_width(text: &str) -> f64 {
+    text.chars().count() as f64 * LETTER_WIDTH + LABEL_GAP
 }
 
 /// Returns whether a moment's mark is kept before others. Harm is always told, but the user's actions are

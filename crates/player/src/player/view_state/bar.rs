@@ -154,6 +154,10 @@ impl PausedStatus {
             timeline.moments().after(here).is_empty().then(|| END_OF_PRESENTATION.to_owned())
         } else if let Some(undone) = &key.undone {
             Some(undone.clone())
+        } else if let Some(verdict) = lesson.watched_verdict(timeline).filter(|it| !it.has_passed) {
+            // The picture may show no fault: the servers do not know what the design should have done.
+            let reason: String = verdict.text.iter().map(|words| words.text.as_str()).collect();
+            Some(format!("This test has failed: {reason}"))
         } else if lesson.is_at_end_of_test(timeline) {
             Some("The test is over.".to_owned())
         } else if let Some((program, ..)) = timeline.world().programs().find(|(.., it)| {
@@ -260,6 +264,8 @@ fn build(
         at_head: history.at_head(),
         ends_part: timeline.moments().ends_part(world.position()),
         can_back: world.position() > history.start_position(),
+        can_forward: !paused.at_rest,
+        step: None,
         can_undo: !playback.undo.is_empty(),
         pace: policy.pace,
         events,

@@ -18,6 +18,8 @@ const COLUMN_WIDTH: f64 = 240.0;
 pub(super) struct ChartKey {
     world: WorldKey,
     now: Time,
+    /// The time at the end of its line.
+    end: Time,
     width: f64,
     /// False if the value is too slow to look up for every picture of a running clock.
     is_exact: bool,
@@ -35,14 +37,17 @@ impl ViewState {
         let now = timeline.world().now();
         let has_new_harm =
             timeline.world().harms().any(|it| now < it.grew.at + ChartView::INTERVAL);
+        let end = if self.hints.is_figure { timeline.furthest_time() } else { now };
+        let [now, end] = [now, end].map(|at| Time(at.0 / STEP.0 * STEP.0));
         let key = ChartKey {
             world: WorldKey::exact(timeline),
-            now: Time(now.0 / STEP.0 * STEP.0),
+            now,
+            end,
             width: if self.hints.is_figure { self.hints.width } else { COLUMN_WIDTH },
             is_exact: is_quick || has_new_harm || !is_playing,
         };
         self.chart.get(key, timeline, |key, timeline| {
-            timeline.chart_view(key.now, key.width, key.is_exact).map(Arc::new)
+            timeline.chart_view(key.now, key.end, key.width, key.is_exact).map(Arc::new)
         })
     }
 }

@@ -79,7 +79,7 @@ impl ViewState {
                 && control.is_some_and(|it| it.kind == ControlKind::Button)
         };
         let refusal = presses.refusal().filter(|refusal| !is_in_last_call(refusal)).cloned();
-        let is_running = presses.is_running(timeline) || presses.has_postponed();
+        let is_running = !presses.running_at_cursor(timeline).is_empty() || presses.has_postponed();
         let mut busy = BTreeSet::new();
         if self.hints.is_figure && is_running {
             let shown = view.shown().map(|(index, _)| index);

@@ -24,10 +24,11 @@ use windtunnel_model::controls::{ControlsView, PlaygroundView};
 use windtunnel_model::lesson::LessonView;
 use windtunnel_model::traffic_class::Class;
 use windtunnel_model::{
-    Caption, ChartView, Following, LayoutHints, LinkSliders, Motion, PlaybackView, Programs,
-    RunIdentity, Stage, ViewModel,
+    Caption, ChartView, Following, LayoutHints, LinkSliders, Motion, Programs, RunIdentity, Stage,
+    ViewModel,
 };
 use windtunnel_panels::diagram::lanes::Folds;
+use windtunnel_panels::explain::SpotId;
 use windtunnel_panels::inspect::DEFAULT_ROWS;
 use windtunnel_query::Entity;
 use windtunnel_query::apps::busy::is_busy;
@@ -85,6 +86,8 @@ pub struct ViewState {
     lesson: Cached<(WorldKey, Option<LessonVersion>), Option<Arc<LessonView>>>,
     programs: Cached<ProgramsKey, Arc<Programs>>,
     in_use: Cached<(WorldKey, Vec<Entity>), Vec<Entity>>,
+    /// The part of a figure's picture that the reader has asked about.
+    asked: Option<SpotId>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -221,9 +224,6 @@ impl ViewState {
         let is_hidden = is_automatic && self.hides_caption(&chosen.caption, playback, &shown);
         let caption = if is_hidden { Caption::default() } else { chosen.caption };
         let mut bar = self.playback_bar(playback, runner, is_playing);
-        if self.hints.is_figure {
-            bar.can_pause = can_pause_figure(&bar, playback, runner, is_playing);
-        }
         if self.hints.is_figure || is_hidden {
             bar.outlook = None;
         } else if let LineBelow::Failure(line) = chosen.line_below {
@@ -243,6 +243,9 @@ impl ViewState {
         let stage = self.stage(&playback.timeline, subject);
         let caption = clear_if_stale(caption, playback, &stage, is_playing);
         let motion = self.motion(playback, &stage, is_playing);
+        if self.hints.is_figure {
+            self.adapt_bar_to_figure(&mut bar, playback, runner, &motion);
+        }
         let timeline = &playback.timeline;
         let shows_details =
             self.shows_details || policy.tells_hops() || timeline.filter().shows_inner();
@@ -252,6 +255,7 @@ impl ViewState {
         let follows_selection =
             timeline.is_following() && matches!(self.focus.selection, Some(Entity::Message { .. }));
         ViewModel {
+            explanation: self.explanation(timeline, &stage, &motion),
             motion,
             diagram: self.diagram(timeline),
             // The exact sentence is shown only where it differs from the story.
@@ -397,16 +401,4 @@ fn clear_if_stale(
         return Caption::default();
     }
     caption
-}
-
-/// Returns whether a figure offers *Pause* or *Play*: an app runs by itself, or time has stopped too early.
-fn can_pause_figure(
-    bar: &PlaybackView,
-    playback: &Playback,
-    runner: &Runner,
-    is_playing: bool,
-) -> bool {
-    let is_held =
-        runner.mode.is_paused() && !is_playing && !bar.at_rest && !playback.is_forecasting();
-    is_held || is_busy(playback.world())
 }

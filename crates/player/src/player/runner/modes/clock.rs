@@ -108,7 +108,7 @@ impl Clock {
     /// Periodically looks for pending work, and notes the first wait. If there is no work, ends the part and
     /// returns true: the clock stops.
     fn rest_if_idle(&mut self, playback: &mut Playback) -> bool {
-        if self.unchecked_ms < CHECK_INTERVAL_MS || !playback.timeline.at_head() {
+        if self.unchecked_ms < CHECK_INTERVAL_MS || playback.timeline.is_in_past() {
             return false;
         }
         self.unchecked_ms = 0.0;

@@ -40,6 +40,8 @@ pub(crate) enum Goal {
     Arrivals(Time),
     /// This time, shortly before the end of a wait.
     EndOfWait(Time),
+    /// This time, in search of the next step of a figure.
+    FigureStep(Time),
     /// A condition, and the moment to which it refers.
     Condition(Box<Condition>, Box<Context>),
 }
@@ -71,7 +73,7 @@ impl ActiveRun {
             Goal::OpEnd => from.at + STEP_OVER_LIMIT,
             Goal::Op(..) | Goal::Idle | Goal::Condition(..) => from.at + CONDITION_LIMIT,
             Goal::Answer => Time::END,
-            Goal::Time(at) | Goal::Arrivals(at) | Goal::EndOfWait(at) => *at,
+            Goal::Time(at) | Goal::Arrivals(at) | Goal::EndOfWait(at) | Goal::FigureStep(at) => *at,
         };
         let first_unchecked = EventId(timeline.world().sim().trace().len());
         let was_at_head = timeline.at_head();
@@ -80,7 +82,10 @@ impl ActiveRun {
 
     /// Returns whether the rest of a command waits for its end.
     pub(crate) const fn is_awaited(&self) -> bool {
-        matches!(self.goal, Goal::Answer | Goal::Arrivals(_) | Goal::EndOfWait(_))
+        matches!(
+            self.goal,
+            Goal::Answer | Goal::Arrivals(_) | Goal::EndOfWait(_) | Goal::FigureStep(_)
+        )
     }
 
     pub(crate) const fn awaits_condition(&self) -> bool {
@@ -98,7 +103,9 @@ impl ActiveRun {
             }
             if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
             {
-                if !self.has_arrived && matches!(self.goal, Goal::Time(_) | Goal::EndOfWait(_)) {
+                if !self.has_arrived
+                    && matches!(self.goal, Goal::Time(_) | Goal::EndOfWait(_) | Goal::FigureStep(_))
+                {
                     playback.timeline.idle_until(self.limit);
                 }
                 return true;
@@ -123,7 +130,7 @@ impl ActiveRun {
             return Busy { what: transfer.what, done: Some(done.clamp(0.0, 1.0)) };
         }
         let what = match self.goal {
-            Goal::Hop => "Looking for the next step",
+            Goal::Hop | Goal::FigureStep(_) => "Looking for the next step",
             Goal::OpEnd | Goal::Op(..) | Goal::Answer => "Running to the end of the operation",
             Goal::Idle => "Running until idle",
             Goal::EndOfWait(_) => "Skipping ahead",
@@ -148,9 +155,12 @@ impl ActiveRun {
         let timeline = &playback.timeline;
         let world = timeline.world();
         match &self.goal {
-            Goal::Hop | Goal::OpEnd | Goal::Time(_) | Goal::Arrivals(_) | Goal::EndOfWait(_) => {
-                false
-            }
+            Goal::Hop
+            | Goal::OpEnd
+            | Goal::Time(_)
+            | Goal::Arrivals(_)
+            | Goal::EndOfWait(_)
+            | Goal::FigureStep(_) => false,
             Goal::Answer => timeline.at_head() || !timeline.console().is_running(world),
             Goal::Op(client, op) => {
                 let record = world.client(*client).and_then(|client| client.op(*op));
