@@ -7,6 +7,8 @@ import { started } from "./support/wait.mjs";
 
 const CHAPTER = "chapter-key-value.html";
 
+const engineDownloads = (host) => host.served.filter(({ file }) => file.endsWith(".wasm"));
+
 test.use({ hasServiceWorker: true, viewport: { width: 390, height: 844 } });
 
 test("a chapter fits a phone, shows its code and its HTML, and works offline", async ({ page, serve }) => {
@@ -27,7 +29,7 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
   const raise = button(history, "Raise the mug price");
   await expect(raise).toBeVisible();
   await expectToFit();
-  expect(host.served.filter(({ file }) => file.endsWith(".wasm"))).toEqual([]);
+  await expect.poll(() => engineDownloads(host), "it is downloaded before any press").not.toEqual([]);
 
   await test.step("every figure prints, also those that were never in view", async () => {
     await page.emulateMedia({ media: "print" });
@@ -95,5 +97,41 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
   await test.step("Next leads to the challenge", async () => {
     await page.getByRole("link", { name: /^Next: a challenge/ }).click();
     await expect(button(page, "Run the tests")).toBeVisible();
+  });
+});
+
+test.describe(() => {
+  test.use({ hasServiceWorker: false });
+
+  test("a reader who saves data gets the simulator only at the first press", async ({ page, serve }) => {
+    const host = await serve();
+    await page.addInitScript(() => Object.defineProperty(navigator.connection, "saveData", { value: true }));
+    await page.goto(host.url + CHAPTER, { waitUntil: "networkidle" });
+    const figure = page.locator("wind-tunnel").first();
+    await figure.scrollIntoViewIfNeeded();
+    const raise = button(figure.frameLocator("iframe"), "Raise the mug price");
+    await expect(raise).toBeVisible();
+    expect(engineDownloads(host)).toEqual([]);
+    await raise.click();
+    await expect.poll(() => engineDownloads(host)).not.toEqual([]);
+  });
+
+  test("a chapter lists all chapters, and keeps the theme for the next one", async ({ page }) => {
+    await page.goto(CHAPTER);
+    await page.getByRole("button", { name: /^Theme: auto/ }).click();
+    await page.getByText("Chapter 4 of 9").click();
+    const chapters = page.getByRole("navigation", { name: "Chapters" });
+    await expect(chapters.locator("[aria-current]")).toHaveText("Key-value");
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await chapters.getByRole("link", { name: "Replicas" }).click();
+    await expect(page.getByRole("button", { name: /^Theme: dark/ })).toBeVisible();
+  });
+
+  test("without scripts, a chapter shows the image of each figure", async ({ browser, site }) => {
+    const context = await browser.newContext({ javaScriptEnabled: false });
+    const page = await context.newPage();
+    await page.goto(site.url + CHAPTER);
+    await expect(page.locator("figure img:visible")).toHaveCount(await page.locator("figure").count());
+    await context.close();
   });
 });
