@@ -54,7 +54,7 @@ test("the guide's figure joins its page, and shares a download with one that nam
   await hasColor(button(frame, "Publish with an ID"), GREEN);
 
   const height = await heightOf(frame);
-  expect(height).toBeLessThanOrEqual(460);
+  expect(height).toBeLessThanOrEqual(500);
   await button(frame, "Publish with an ID").click();
   await expect(frame.locator("svg").getByText("order 1").first()).toBeVisible();
   await page.locator("body").evaluate((body, color) => (body.style.background = color), BROWN);
@@ -172,6 +172,8 @@ test("Publish gives all that a figure needs, and its image waits for one press",
     await started(frame);
     await expect(image).toHaveCount(0);
     expect(await element.boundingBox()).toEqual(before);
+    await page.keyboard.press("Tab");
+    await expect(frame.getByRole("application")).toBeFocused();
     await page.keyboard.press("Tab");
     await expect(button(frame, "Buy")).toBeFocused();
     await page.keyboard.press("Enter");

@@ -62,7 +62,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
   const frame = await frameIn(page.locator("#ours"));
   const publish = button(frame, "Publish an order");
-  const secondOrder = frame.locator(".cell.live", { hasText: "sequence 2," });
+  const newOrder = frame.locator(".cell.live", { hasText: "sequence 9," });
   const places = (frame) =>
     frame
       .locator("html, .figure__stage, .control, #figure-reset")
@@ -97,7 +97,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     expect(overlaps, "the progress lies on the caption").toBe(false);
     release();
     await started(frame);
-    await expect(frame.locator(".cell.live", { hasText: "sequence 3," })).toHaveCount(1);
+    await expect(frame.locator(".cell.live", { hasText: "sequence 10," })).toHaveCount(1);
     await expect(frame.getByRole("img")).toContainText("not copied");
     await expect(publish).toBeFocused();
     await expect(async () => {
@@ -119,7 +119,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     await open.focus();
     await expect(open).toHaveAttribute("href", /figure-mirror-link\.html#s=/);
     await button(frame, "Reset").click();
-    await expect(secondOrder).toHaveCount(0);
+    await expect(newOrder).toHaveCount(0);
     await expect(frame.getByRole("button")).toHaveCount(3);
   });
 
@@ -205,7 +205,7 @@ test("with start=auto, a figure runs while it is in view, and does not keep talk
   });
 
   await test.step("after the answer to a press, the screen reader is left alone", async () => {
-    await frame.getByRole("slider").press("End");
+    await frame.getByRole("slider", { name: "Packing time" }).press("End");
     await expect(frame.locator(".chart-mark-label")).toHaveText("5 s");
     await expect.poll(waiting).toBeGreaterThan(4);
     const spoken = await frame.getByTestId("live").innerHTML();

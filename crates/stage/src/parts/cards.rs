@@ -75,7 +75,9 @@ pub(super) fn fill<'a>(
     mark_orphans(contents, strip.cells.iter_mut().chain(of_replicas));
     if has_stream {
         let line = Rect { y: rect.y + place.cells_height + 3.0, h: KEYS_HEADING_HEIGHT, ..rect };
-        let text = fit(&format!("The same messages, by {noun}"), TextStyle::Small, rect.w - PAD);
+        let long = format!("The same messages, by {noun}");
+        let fits = fit(&long, TextStyle::Small, rect.w - PAD) == long;
+        let text = if fits { long } else { format!("By {noun}") };
         card.headings.push(in_row(text, line, rect.x + PAD, TextStyle::Small, Tone::Muted));
     }
     let objects = ObjectColumns::new(entries(), row(0), place.has_switch);
