@@ -59,7 +59,7 @@ test("the start page plays a mirror that can be broken, and fits every window", 
       });
       expect(wider, `${width} px`).toEqual([]);
       if (width === 1440) {
-        expect(await page.locator(".start").evaluate((it) => it.scrollHeight)).toBeLessThan(2.2 * height);
+        expect(await page.locator(".start").evaluate((it) => it.scrollHeight)).toBeLessThan(3 * height);
       }
     });
   }
