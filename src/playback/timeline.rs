@@ -1,8 +1,9 @@
 //! The timeline: a slider over the whole run, with a mark for each moment and labels where there is room.
 
-use leptos::ev::KeyboardEvent;
+use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
+use web_sys::HtmlInputElement;
 use windtunnel_model::{TimelineEvent, TimelineLabel, rounded};
 use windtunnel_player::PlayerCommand;
 
@@ -10,6 +11,17 @@ use crate::state::handle::PlayerHandle;
 
 /// The number of steps of the slider.
 const STEPS: f64 = 1_000.0;
+/// The distance that a finger moves sideways before it drags, in pixels.
+const DRAG_DISTANCE: i32 = 8;
+
+/// A finger on the slider that may yet tap it, drag it, or scroll the page.
+#[derive(Clone, Copy)]
+struct UndecidedTouch {
+    /// The place at which it began.
+    x: i32,
+    /// The place on the timeline to which the slider has jumped, 0 to 1.
+    fraction: Option<f64>,
+}
 
 #[component]
 pub(crate) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
@@ -21,9 +33,33 @@ pub(crate) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
         let words = if value.get() > 0.0 { "Routine traffic" } else { "The beginning" };
         current.unwrap_or_else(|| words.to_owned())
     });
+    // The slider jumps to a finger at once, even if that only wants to scroll the page.
+    let touch = StoredValue::new(None::<UndecidedTouch>);
     let seek = move |event| {
-        let range: web_sys::HtmlInputElement = event_target(&event);
-        player.dispatch(PlayerCommand::SeekFraction(range.value_as_number() / STEPS));
+        let range: HtmlInputElement = event_target(&event);
+        let fraction = range.value_as_number() / STEPS;
+        match touch.get_value() {
+            Some(it) => touch.set_value(Some(UndecidedTouch { fraction: Some(fraction), ..it })),
+            None => player.dispatch(PlayerCommand::SeekFraction(fraction)),
+        }
+    };
+    let begin_touch = move |event: PointerEvent| {
+        let is_touch = event.pointer_type() == "touch";
+        touch.set_value(is_touch.then(|| UndecidedTouch { x: event.page_x(), fraction: None }));
+    };
+    let accept_touch = move || {
+        if let Some(fraction) = touch.write_value().take().and_then(|it| it.fraction) {
+            player.dispatch(PlayerCommand::SeekFraction(fraction));
+        }
+    };
+    let move_touch = move |event: PointerEvent| {
+        if touch.get_value().is_some_and(|it| (event.page_x() - it.x).abs() > DRAG_DISTANCE) {
+            accept_touch();
+        }
+    };
+    let cancel_touch = move |event: PointerEvent| {
+        touch.set_value(None);
+        event_target::<HtmlInputElement>(&event).set_value_as_number(value.get_untracked());
     };
     // The arrow keys go from moment to moment, not by the slider's own tiny step.
     let step = move |event: KeyboardEvent| {
@@ -54,6 +90,10 @@ pub(crate) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
                 prop:value=value
                 aria-valuetext=now
                 on:input=seek
+                on:pointerdown=begin_touch
+                on:pointermove=move_touch
+                on:pointerup=move |_| accept_touch()
+                on:pointercancel=cancel_touch
                 on:keydown=step
             />
             // The slider's keys lead to the same moments, so the marks are only for the eye and the pointer.

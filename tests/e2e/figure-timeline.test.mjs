@@ -1,4 +1,4 @@
-// The timeline and the tooltips of a figure, by keyboard, mouse and touch. What they say is in the transcripts.
+// The timeline and the tooltips of a figure, by keyboard, mouse and touch. The transcripts have their words.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
@@ -107,5 +107,7 @@ test.describe("on a phone", () => {
     await touch("touchEnd", []);
     await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(before);
     await expect(caption(frame), "the swipe has moved the timeline").toContainText("The ack has arrived");
+    await timeline(frame).tap({ position: { x: width / 3, y: height / 2 } });
+    await expect(caption(frame)).toContainText("waiting for an answer");
   });
 });
