@@ -5,13 +5,17 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_scorm::{
-    Archive, FILE_LIST, FileContent, SITE_FILE_LIST, plan_figures, plan_site, restrict_page,
+    Archive, FILE_LIST, FILE_SIZES, FileContent, FileSizes, SITE_FILE_LIST, format_size,
+    plan_figures, plan_site, restrict_page, restrict_to_hosts,
 };
 
 use crate::browser::download;
 use crate::browser::fetch::{check_host_version, fetch_bytes, fetch_text};
 use crate::state::slices::yield_to_browser;
 use crate::widgets::translation::phrase;
+
+/// The usual label of a [`download_button`].
+pub(crate) const DOWNLOAD: &str = "Download the zip";
 
 /// A zip that is to be made.
 pub(crate) struct Zip {
@@ -45,7 +49,7 @@ pub(crate) fn SiteForm() -> impl IntoView {
                  It needs no network, "
                 "and it plays your own lessons too. Its README explains how to serve it."
             </p>
-            {download_button(contents)}
+            {download_button(DOWNLOAD, contents)}
         </div>
     }
 }
@@ -54,25 +58,30 @@ pub(crate) fn SiteForm() -> impl IntoView {
 #[component]
 pub(crate) fn FigureFilesForm() -> impl IntoView {
     let contents = || async {
-        let files = plan_figures(&fetch_text(FILE_LIST).await?);
+        let files = plan_figures(&fetch_text(FILE_LIST).await?, &fetch_text(SITE_FILE_LIST).await?);
         Ok(Zip { name: "windtunnel-figures.zip".to_owned(), files })
     };
     view! {
         <div class="package">
-            {download_button(contents)}
+            {download_button(DOWNLOAD, contents)}
             <p>
                 "It has only the files that figures need. Put its folder "<code translate="no">"windtunnel"</code>
-                " beside your page. All your figures can share it."
+                " beside your pages. It plays your figures, and ours by name."
             </p>
         </div>
     }
 }
 
-/// Draws the button that makes a zip or stops that, and its status. `contents` fails with a sentence.
-pub(crate) fn download_button<F>(contents: impl Fn() -> F + 'static) -> AnyView
+/// Draws the button that makes a zip or stops that, its status, and the zip's size. `contents` fails with a
+/// sentence. The size follows the signals that it reads.
+pub(crate) fn download_button<F>(
+    label: &'static str,
+    contents: impl Fn() -> F + Copy + 'static,
+) -> AnyView
 where
     F: Future<Output = Result<Zip, String>> + 'static,
 {
+    let size = LocalResource::new(move || describe_size(contents()));
     let status = RwSignal::new(Status::Idle(String::new()));
     let is_idle = move || matches!(*status.read(), Status::Idle(_));
     let press = move |_| {
@@ -96,13 +105,21 @@ where
     view! {
         <p>
             <button type="button" class="btn pri" on:click=press>
-                {move || phrase(if is_idle() { "Download the zip" } else { "Stop" })}
+                {move || phrase(if is_idle() { label } else { "Stop" })}
             </button>
             " "
             <span role="status">{status_view}</span>
         </p>
+        <p class="quiet">{move || phrase(size.get().flatten().unwrap_or_default())}</p>
     }
     .into_any()
+}
+
+/// Returns the sentences about the size of a zip; none if it cannot be made.
+async fn describe_size(zip: impl Future<Output = Result<Zip, String>>) -> Option<String> {
+    let files = zip.await.ok()?.files;
+    let sizes: FileSizes = serde_json::from_str(&fetch_text(FILE_SIZES).await.ok()?).ok()?;
+    Some(sizes.describe(&files))
 }
 
 /// Makes the zip and lets the browser save it. Both `Ok` and `Err` hold a sentence for the user.
@@ -117,6 +134,9 @@ async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<Stri
             FileContent::SitePage { file, markdown } => {
                 restrict_page(&fetch_text(file).await?, markdown.as_deref()).into_bytes()
             }
+            FileContent::FigurePage(file) => {
+                restrict_to_hosts(&fetch_text(file).await?).into_bytes()
+            }
         };
         archive.add(path, &bytes, yield_to_browser).await.map_err(failed)?;
         if !matches!(status.try_get_untracked(), Some(Status::Packing(_))) {
@@ -127,7 +147,7 @@ async fn pack(Zip { name, files }: Zip, status: RwSignal<Status>) -> Result<Stri
     // A new version may have been deployed meanwhile.
     check_host_version().await?;
     let zip = archive.finish().map_err(failed)?;
-    let outcome = format!("Made {name} ({:.1} MB).", zip.len() as f64 / 1e6);
+    let outcome = format!("Made {name} ({}).", format_size(zip.len()));
     download::save(name, vec![zip.into()], |_| true).await;
     Ok(outcome)
 }

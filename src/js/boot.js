@@ -30,8 +30,14 @@
   const options = new URLSearchParams(location.search);
   /** @param {string} name */
   const isOn = (name) => options.has(name) && options.get(name) !== "0";
-  const isEmbed = isOn("embed") || isOn("figure") || "package" in root.dataset;
   const isFramed = top !== self;
+  /** True in the copy that has only the files for figures, which lies on an author's own domain. */
+  const isFiguresCopy = "figuresOnly" in root.dataset;
+  // A stranger must not put a text there. Such a page plays only its own content, as a SCORM package does.
+  if (isFiguresCopy && !isHostAllowed()) root.dataset.package = "";
+  const isEmbed = isOn("embed") || isOn("figure") || "package" in root.dataset;
+  const hasLink = /^#(s|md)=/.test(location.hash) || options.has("s");
+  const isForbidden = isFiguresCopy && "package" in root.dataset && (hasLink || !("opens" in root.dataset));
   /** @param {string} id */
   const byId = (id) => document.getElementById(id);
   const errorBox = () => /** @type {HTMLElement} */ (byId("panic"));
@@ -56,6 +62,18 @@
   /** @type {number | undefined} */
   let stallTimer;
 
+  /** Returns whether this page is in a frame of its own origin, or of one in allowed-hosts.js. */
+  function isHostAllowed() {
+    try {
+      return isFramed && parent.origin === location.origin;
+    } catch {
+      // The parent has another origin. Without ancestorOrigins, the page that has chosen this address counts.
+      const host = location.ancestorOrigins?.[0] ?? document.referrer.split("/", 3).join("/");
+      const allowed = Reflect.get(globalThis, "windtunnelAllowedHosts");
+      return Array.isArray(allowed) && allowed.includes(host);
+    }
+  }
+
   // The first paint
 
   /** Shows the theme that was asked for or chosen, before `src/browser/theme.rs` is here to do it. */
@@ -72,8 +90,7 @@
   /** Returns the page with the right still, if this is index.html and the address names something else. */
   function otherPage() {
     if (!("startPage" in root.dataset)) return undefined;
-    const isOwn = /^#(s|md)=/.test(location.hash) || ["s", "resume", "write"].some((it) => options.has(it));
-    if (isOwn) return "embed.html";
+    if (hasLink || options.has("resume") || options.has("write")) return "embed.html";
     return isEmbed || isFramed || isOn("present") ? FIRST_PLAYGROUND : undefined;
   }
 
@@ -97,6 +114,11 @@
 
   /** Fails before the download if its result could not run. */
   function checkBrowser() {
+    if (isForbidden) {
+      throw new StartError(
+        "This copy plays figures only in pages of its own site, or of a site that is listed in allowed-hosts.js.",
+      );
+    }
     if (location.protocol === "file:") {
       throw new StartError("It was opened as a file. Put its folder on a web server and open it from there.");
     }
@@ -239,8 +261,8 @@
     const again = Object.assign(document.createElement("button"), { className: "btn", onclick: tryAgain });
     again.append("Try again");
     byId("loading")?.toggleAttribute("hidden", true);
-    errorBox().replaceChildren(`Windtunnel could not start. ${message} `, again);
-    if (isFramed) {
+    errorBox().replaceChildren(`Windtunnel could not start. ${message} `, isForbidden ? "" : again);
+    if (isFramed && !isFiguresCopy) {
       // What stops a frame seldom stops a page of its own.
       const link = Object.assign(document.createElement("a"), { href: location.href, target: "_blank" });
       link.append("open this page in a new tab");
@@ -265,6 +287,7 @@
     errorBox().textContent =
       "Windtunnel has stopped because of an internal error. Reload the page to start again.";
     errorBox().hidden = false;
+    dispatchEvent(new CustomEvent("windtunnel:panic", { detail: errorBox().textContent }));
   }
 
   // Taking over
@@ -493,7 +516,7 @@
     addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
     // A presentation has to be ready when its slide appears, and a preview has to tell its height. A figure
     // that starts by itself waits until it is in view: see figure.js.
-    const isEager = isOn("present") || options.get("loading") === "eager";
+    const isEager = isForbidden || isOn("present") || options.get("loading") === "eager";
     if (!isEmbed || isEager || (options.get("start") === "auto" && !isOn("figure"))) load();
   }
 }

@@ -105,16 +105,16 @@ export class Cover {
 
   /**
    * @param {ShadowRoot} root
-   * @param {HTMLImageElement} source The image in the element's <picture>.
-   * @param {{ onStart(): void, onError(): void }} handlers
+   * @param {HTMLImageElement} source The image in the element.
+   * @param {{ dark?: string, onStart(): void, onError(): void }} options A <picture> names `dark` itself.
    */
-  constructor(root, source, { onStart, onError }) {
+  constructor(root, source, { dark, onStart, onError }) {
     const { box, image } = captioned("cover", root.host);
     this.#box = box;
     this.#image = image;
     this.#light = source.src;
-    const dark = source.parentElement?.querySelector("source[media*=dark]")?.getAttribute("srcset");
-    this.#dark = dark?.trim().split(/,?\s/)[0] || source.src;
+    const named = source.parentElement?.querySelector("source[media*=dark]")?.getAttribute("srcset");
+    this.#dark = named?.trim().split(/,?\s/)[0] || dark || source.src;
     image.onerror = onError;
     const button = Object.assign(document.createElement("button"), { type: "button", onclick: onStart });
     button.append("Start");

@@ -48,7 +48,7 @@ export interface Solved {
 export type Report = Envelope &
   /** The frame listens. It says so again, with `started`, when its engine runs. */
   (
-    | { type: "ready"; started: boolean; address?: string }
+    | { type: "ready"; started: boolean; address?: string; hasEditor?: boolean }
     /** A step of a lesson is shown. */
     | { type: "step"; lesson: string; step: number; of: number; title: string }
     /** The learner has answered a question for the first time. */
@@ -67,7 +67,7 @@ export type Report = Envelope &
     | { type: "height"; height: number }
     /** What `setState` needs to continue here: at most 4,096 characters, safe in a URL. */
     | { type: "state"; state: string }
-    /** A message was refused and has changed nothing, or the frame cannot start. */
+    /** A message was refused and has changed nothing, or the frame shows an error. */
     | { type: "error"; message: string }
   );
 
@@ -79,7 +79,7 @@ export type WindTunnelEventMap = {
 /** An attribute that needs no value. Leave it out to turn it off. */
 type Flag = true | "";
 
-/** The attributes of the element. One of the first seven chooses what it shows. */
+/** The attributes of the element. One of the first seven, or else a block of code in it, chooses what it shows. */
 export interface WindTunnelAttributes {
   playground?: string;
   lesson?: string;

@@ -7,6 +7,8 @@
 
 import { addPaper, Cover } from "./embed-image.js";
 import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeAround } from "./embed-page.js";
+import { besideImage, blockIn, editorLink, fetchLesson } from "./embed-source.js";
+import { Tick } from "./embed-tick.js";
 
 (() => {
   if (!globalThis.customElements || customElements.get("wind-tunnel")) return;
@@ -49,7 +51,8 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       display: block; width: 100%; height: calc(100% - var(--tick, 0px)); border: 0; border-radius: inherit
     }
     [role=status] { line-height: var(--tick) }
-    p { margin: 0; padding: 1em; border: 1px solid; white-space: pre-line; overflow-wrap: anywhere }`;
+    p { margin: 0; padding: 1em; border: 1px solid; white-space: pre-line; overflow-wrap: anywhere }
+    a { color: inherit }`;
 
   /** @type {Record<Direction, { key: string, keyCode: number }>} The keys of a remote control. */
   const REMOTE = { next: { key: "PageDown", keyCode: 34 }, previous: { key: "PageUp", keyCode: 33 } };
@@ -57,40 +60,6 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
   const FORWARD_KEYS = ["PageDown", "ArrowRight", "ArrowDown", " "];
 
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
-
-  /**
-   * Returns the text of a lesson on the host's site, or throws what its author should do.
-   * @param {string} src
-   */
-  async function fetchLesson(src) {
-    const url = new URL(src, document.baseURI);
-    /** @param {string} why */
-    const error = (why) => new Error(`The file ${url} cannot be loaded. ${why}`);
-    if (url.protocol === "file:") {
-      throw error("Browsers do not let a page read files. Serve the folder: python3 -m http.server");
-    }
-    const response = await fetch(url).catch(() => {
-      throw error("Check the connection. A file on another site needs CORS headers.");
-    });
-    const rename = url.pathname.endsWith(".md") ? " If your site converts .md files, name it .txt." : "";
-    if (!response.ok) throw error(`The server returned ${response.status}. Check the path in src.${rename}`);
-    const text = await response.text();
-    if (/^\s*---/.test(text)) return text;
-    if (/^\s*</.test(text)) throw error(`It is a web page, not Markdown.${rename}`);
-    throw error("It has no front matter (---). If you use Jekyll, begin the file with an empty line.");
-  }
-
-  /**
-   * Uses the page's local storage. A sandboxed page has none, and a full one throws.
-   * @param {(storage: Storage) => unknown} use
-   */
-  function withStorage(use) {
-    try {
-      return use(localStorage);
-    } catch {
-      return undefined;
-    }
-  }
 
   /**
    * Returns the part of a frame's address that chooses its content. Some hosts drop the extension.
@@ -125,6 +94,11 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
     #root = this.attachShadow({ mode: "open" });
     #size = new CSSStyleSheet();
     #imageStyle = new CSSStyleSheet();
+    #children = new MutationObserver(() => this.#followBlock());
+    /** @type {string | undefined} The text of the block that is shown. */
+    #block;
+    /** True if the frame's site has the editor. */
+    #hasEditor = false;
     #switches = new MutationObserver(() => this.#sendTheme());
     /** @type {AbortController | undefined} Ends all listening when the element leaves the page. */
     #connection;
@@ -134,9 +108,9 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
     #cover;
     /** @type {string | undefined} The origin of the frame, while it is at the address that we gave it. */
     #origin;
-    /** @type {HTMLElement | undefined} The line for the tick, if the element has one. */
+    /** @type {Tick | undefined} The line for the tick, if the element has one. */
     #tick;
-    /** @type {object | undefined} The message that opens the lesson of `src`, once it is fetched. */
+    /** @type {object | undefined} The message that opens the author's own content, once that is here. */
     #lesson;
     /** True once the frame listens, once it has all it needs for the host's messages, and once it runs. */
     #isListening = false;
@@ -182,12 +156,14 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
           signal,
         });
       }
+      this.#children.observe(this, { childList: true, characterData: true, subtree: true });
       this.#render();
     }
 
     disconnectedCallback() {
       this.#connection?.abort();
       this.#switches.disconnect();
+      this.#children.disconnect();
       this.#clear("The element was removed from the page.");
       this.#connection = undefined;
     }
@@ -298,19 +274,46 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
         if (frame !== this.#frame || this.#isListening) return;
         this.#fail(
           `Windtunnel is not responding at ${frame.src.split("?")[0]}. Check the name in this ` +
-            "element, that this address is not redirected to another site, " +
+            "element, that this copy of Windtunnel has that page, that it is not redirected to another site, " +
             "and that this page's Content-Security-Policy allows that site in frame-src.",
         );
       };
       frame.addEventListener("load", () => setTimeout(check, READY_TIMEOUT_MS));
       this.#setHeight(this.#initialHeight());
       this.#root.replaceChildren();
-      if (this.hasAttribute("tick")) this.#addTick();
-      if (!this.hasAttribute("figure")) return this.#load();
-      const show = () => frame === this.#frame && this.#showFigure();
+      if (this.hasAttribute("tick")) this.#tick = new Tick(this.#root);
+      const show = () => {
+        if (frame !== this.#frame) return;
+        this.#block = this.#currentBlock();
+        frame.title = this.#title();
+        if (this.hasAttribute("figure")) this.#showFigure();
+        else this.#load();
+      };
+      const needsChildren = this.hasAttribute("figure") || !this.#namesContent();
       // The parser has yet to read what is between the tags.
-      if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", show);
+      if (needsChildren && document.readyState === "loading")
+        document.addEventListener("DOMContentLoaded", show);
       else show();
+    }
+
+    /** Returns whether an attribute chooses the content, rather than what is between the tags. */
+    #namesContent() {
+      return this.hasAttribute("src") || this.hasAttribute("link") || this.#named() !== undefined;
+    }
+
+    #currentBlock() {
+      return this.#namesContent() ? undefined : blockIn(this);
+    }
+
+    /** Shows the block again if its text has changed, as it does in the live preview of a site generator. */
+    #followBlock() {
+      if (document.readyState !== "loading" && this.#currentBlock() !== this.#block) this.#render();
+    }
+
+    /** Returns the address of the author's file, if the content is one. */
+    #file() {
+      if (this.#namesContent()) return this.getAttribute("src") ?? undefined;
+      return this.#block === undefined ? besideImage(this, ".txt") : undefined;
     }
 
     #initialHeight() {
@@ -336,7 +339,8 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
         this.#load();
       };
       if (this.clientWidth < PHONE.width) this.#setHeight(this.#initialHeight() + PHONE.moreHeight);
-      this.#cover = new Cover(this.#root, image, { onStart, onError });
+      const dark = this.#namesContent() ? undefined : besideImage(this, "-dark.svg");
+      this.#cover = new Cover(this.#root, image, { dark, onStart, onError });
       this.#sendLook();
       const allowsMotion = !matchMedia("(prefers-reduced-motion: reduce)").matches;
       if (this.getAttribute("start") === "auto" && allowsMotion) this.#load();
@@ -347,7 +351,7 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       this.#cover = undefined;
     }
 
-    /** Puts the frame into the page, and fetches the file of `src`. */
+    /** Puts the frame into the page, and gives it the author's own content. */
     #load({ isPressed = false } = {}) {
       const frame = this.#frame;
       if (!frame || frame.isConnected) return;
@@ -358,39 +362,21 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       }
       frame.src = address.href;
       this.#root.prepend(frame);
-      const src = this.getAttribute("src");
-      if (src === null) return;
-      fetchLesson(src).then(
-        (markdown) => {
-          if (frame !== this.#frame) return;
-          this.#lesson = { type: "open", markdown, base: new URL(src, document.baseURI).href, id: "src" };
-          this.#begin();
-        },
-        (error) => frame === this.#frame && this.#fail(error.message),
-      );
-    }
-
-    #addTick() {
-      this.#tick = document.createElement("div");
-      this.#tick.setAttribute("role", "status");
-      this.#root.append(this.#tick);
-      const kept = withStorage((storage) => storage.getItem(this.#tickKey()));
-      if (kept) this.#showTick(kept === "helped");
-    }
-
-    /** @param {boolean} wasHelped True if a task was skipped, or done with a look at its solution. */
-    #showTick(wasHelped) {
-      if (!this.#tick) return;
-      this.#tick.textContent = `\u2713 Lesson completed${wasHelped ? ", with help" : ""}`;
-      withStorage((storage) => storage.setItem(this.#tickKey(), wasHelped ? "helped" : "yes"));
-    }
-
-    /** Returns the key of the tick. A lesson has the same one on all pages of a site. */
-    #tickKey() {
-      const src = this.getAttribute("src");
-      const lesson =
-        this.getAttribute("lesson") ?? this.getAttribute("challenge") ?? this.getAttribute("link");
-      return `windtunnel.v2.completed ${src === null ? lesson : new URL(src, document.baseURI)}`;
+      const file = this.#file();
+      /** @param {string} markdown */
+      const open = (markdown) => {
+        if (frame !== this.#frame) return;
+        this.#lesson = {
+          type: "open",
+          markdown,
+          base: new URL(file ?? "", document.baseURI).href,
+          id: "src",
+        };
+        this.#begin();
+      };
+      if (this.#block !== undefined) open(this.#block);
+      if (file === undefined) return;
+      fetchLesson(file).then(open, (error) => frame === this.#frame && this.#fail(error.message));
     }
 
     /** @param {string} why */
@@ -417,14 +403,25 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       this.#size.replaceSync(":host([present]) { aspect-ratio: auto }");
       this.#root.append(alert);
       this.#fire({ windtunnel: 1, type: "error", message });
+      return alert;
+    }
+
+    /**
+     * Shows an error in the author's own content. A block also gets a link to the editor.
+     * @param {string} message
+     */
+    async #failInSource(message) {
+      const block = this.#block;
+      const alert = this.#fail(`${this.#file() ?? "The block of code"}: ${message}`);
+      if (block !== undefined && this.#hasEditor) alert.append("\n", await editorLink(block, SITE));
     }
 
     /** Returns which of our files the attributes name. Beside other content, `figure` is only a switch. */
     #named() {
       const kinds = ["lesson", "talk", "challenge", "playground"];
-      if (this.getAttribute("figure") && !this.hasAttribute("src") && !this.hasAttribute("link")) {
-        kinds.push("figure");
-      }
+      // React 18 writes an attribute without a value as "true".
+      const hasName = !["", "true"].includes(this.getAttribute("figure") ?? "");
+      if (hasName && !this.hasAttribute("src") && !this.hasAttribute("link")) kinds.push("figure");
       const kind = kinds.find((kind) => this.hasAttribute(kind));
       return kind ? { kind, name: this.getAttribute(kind)?.replace(/\.md$/, "") ?? "" } : undefined;
     }
@@ -450,9 +447,10 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
     }
 
     #title() {
-      const name = this.#named()?.name || this.getAttribute("src");
+      const name = this.#named()?.name || this.#file();
       const words = name?.replace(/^.*\/|\.\w+$/g, "").replaceAll("-", " ");
-      return this.title || `Windtunnel: ${words ?? "NATS JetStream"}`;
+      const ownTitle = /^title: *(.+)/m.exec(this.#block ?? "")?.[1];
+      return this.title || `Windtunnel: ${words ?? ownTitle ?? "NATS JetStream"}`;
     }
 
     #wantedTheme() {
@@ -504,9 +502,9 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       this.#frame?.contentWindow?.postMessage({ windtunnel: 1, ...message }, target);
     }
 
-    /** Sends what has waited, once the frame listens and the lesson of `src` is here. */
+    /** Sends what has waited, once the frame listens and the author's file is here. */
     #begin() {
-      if (!this.#isListening || (this.hasAttribute("src") && !this.#lesson)) return;
+      if (!this.#isListening || (this.#file() !== undefined && !this.#lesson)) return;
       this.#isReady = true;
       if (this.#lesson) this.#post(this.#lesson);
       for (const message of this.#outbox) this.#post(message);
@@ -520,6 +518,7 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       if (!isOurOrigin(sender)) return;
       if (message.type === "ready") {
         const isOurContent = contentOf(message.address ?? this.#frame.src) === contentOf(this.#frame.src);
+        this.#hasEditor = message.hasEditor === true;
         // A simulator that has shown other content is not trusted again.
         if (!isOurContent) this.#origin = undefined;
         else if (!message.started) this.#origin = sender;
@@ -528,9 +527,13 @@ import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeArou
       if (message.type === "height" || message.type === "error") this.#uncover();
       if (message.type === "height") return this.#setHeight(message.height);
       // If the engine cannot start, the frame keeps its picture and says why.
-      const isRefused = message.type === "error" && message.id === "src" && this.#isRunning;
-      if (isRefused) return this.#fail(`${this.getAttribute("src")}: ${message.message}`);
-      if (message.type === "completed") this.#showTick(message.tasks.solved < message.tasks.of);
+      if (message.type === "error" && this.#isRunning) {
+        // A figure keeps no state, so an error that answers no message is about its text.
+        const isInBlock =
+          this.#block !== undefined && this.hasAttribute("figure") && message.id === undefined;
+        if (message.id === "src" || isInBlock) return this.#failInSource(message.message);
+      }
+      if (message.type === "completed") this.#tick?.show(message.tasks.solved < message.tasks.of);
       if (message.type === "ready") this.#isRunning = message.started;
       if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {

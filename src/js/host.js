@@ -13,8 +13,11 @@
   const root = document.documentElement;
   // Where src/js/boot.js is on its way to another page, that one will speak.
   if (parent === window || "leaving" in root.dataset) return;
-  /** True in a SCORM package, which plays only its own content, for its own launch page. */
-  const isPackage = "package" in root.dataset;
+  /** True in a page that plays only its own content: see boot.js. */
+  const isClosed = "package" in root.dataset;
+  const isFiguresCopy = "figuresOnly" in root.dataset;
+  /** True in a SCORM package, which speaks only with its own launch page. */
+  const isPackage = isClosed && !isFiguresCopy;
   const isFigure = "figure" in root.dataset;
   // What the user does in the frame of one origin is stored apart from all else: see src/browser/storage.rs.
   root.dataset.host = location.ancestorOrigins?.[0] ?? document.referrer.split("/", 3).join("/");
@@ -82,8 +85,9 @@
 
   /** The address from which the content has come. A fragment that is no link does not change that. */
   let address = location.href;
+  const hasEditor = !isClosed && !isFiguresCopy;
   /** Tells the host what the frame shows, because a page further out can send it to another address. */
-  const sendReady = () => send({ type: "ready", started: engine === "running", address });
+  const sendReady = () => send({ type: "ready", started: engine === "running", address, hasEditor });
 
   /** @type {(message: Message, why: string) => void} */
   const refuse = (message, why) => send({ type: "error", message: why }, message);
@@ -117,6 +121,12 @@
     if (source !== parent || message?.windtunnel === undefined) return;
     if (isPackage && (sender !== origin || message.type === "open")) {
       return refuse(message, "A SCORM package plays only its own content, on its own pages.");
+    }
+    if (isClosed && (message.type === "open" || message.type === "setState") && isFiguresCopy) {
+      return refuse(
+        message,
+        `This copy takes no content from ${sender}. Its owner can list that in allowed-hosts.js.`,
+      );
     }
     const why = formError(message);
     if (why) return refuse(message, why);
@@ -299,6 +309,9 @@
 
   addEventListener("message", receive);
   addEventListener("windtunnel:failed", fail);
+  addEventListener("windtunnel:panic", (event) =>
+    refuse({}, /** @type {CustomEvent<string>} */ (event).detail),
+  );
   addEventListener("hashchange", ({ newURL }) => {
     if (!/^#(s|md)=/.test(new URL(newURL).hash)) return;
     address = newURL;

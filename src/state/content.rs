@@ -112,7 +112,7 @@ impl OpenTarget {
         if let PreparedContent::Markdown(text, _) = &self.content {
             let verdict = reviewer.review(text, Audience::Learner).await;
             let verdict =
-                verdict.map_err(|_| "You stopped the check, so the lesson was not opened.")?;
+                verdict.map_err(|_| "You stopped the check, so the file was not opened.")?;
             let errors = verdict.errors().cloned().collect();
             let third_party = ThirdParty { text: text.clone(), errors, supplier: self.supplier };
             return Ok(Fetched { lesson: Some(verdict.lesson?), third_party: Some(third_party) });
@@ -141,7 +141,8 @@ impl OpenTarget {
     /// Returns the word for it in an error.
     pub(super) const fn noun(&self) -> &'static str {
         match self.content {
-            PreparedContent::File(_) | PreparedContent::Markdown(..) => "lesson",
+            PreparedContent::File(_) => "lesson",
+            PreparedContent::Markdown(..) => "file",
             PreparedContent::World(_) => "simulation",
             PreparedContent::Link(_) => "link",
         }

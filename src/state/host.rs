@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
+use windtunnel_lesson::third_party::Finding;
 use windtunnel_player::host::{
     HostContent, HostReport, Reporter, Request, StateError, step_command,
 };
@@ -45,6 +46,12 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
             spawn_local(connection.listen());
         }
     });
+    report_shown(move || loader.error.get());
+    report_shown(move || {
+        let errors = loader.shown_third_party()?.errors;
+        let lines: Vec<String> = errors.iter().map(Finding::to_string).collect();
+        (!lines.is_empty()).then(|| lines.join("\n"))
+    });
     let autosave = expect_context::<Autosave>();
     let lacks_actions = RwSignal::new(false);
     // A presentation remembers nothing anyway.
@@ -65,6 +72,16 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
             if lacks_now != lacks_actions.get_untracked() {
                 lacks_actions.set(lacks_now);
             }
+        }
+    });
+}
+
+/// Tells the host of an error that the frame shows, each time that it changes.
+pub(crate) fn report_shown(error: impl Fn() -> Option<String> + Send + Sync + 'static) {
+    let error = Memo::new(move |_| error());
+    Effect::new(move || {
+        if let Some(message) = error.get() {
+            host::report(&to_json(&HostReport::Error { message }));
         }
     });
 }

@@ -60,7 +60,7 @@ impl Reviewer {
         view! {
             <Show when=move || self.percent.get().is_some()>
                 <p class="reviewing">
-                    <label>"Checking the lesson " <progress max="100" value=percent></progress></label>
+                    <label>"Checking the file " <progress max="100" value=percent></progress></label>
                     <button type="button" class="btn" on:click=move |_| self.percent.set(None)>"Stop"</button>
                 </p>
             </Show>

@@ -1,9 +1,10 @@
 // Figures as a course page on another site sees them: their colours, heights, errors and downloads.
 
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { coursePage, example, folderWith, frameOf } from "./support/course.mjs";
+import { coursePage, example, folderWith, fragment, frameOf } from "./support/course.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
-import { button, visit } from "./support/page.mjs";
+import { button, timeline, visit } from "./support/page.mjs";
 import { downloadInto } from "./support/scorm.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
@@ -24,6 +25,8 @@ const test = base.extend({
 // A column of 640 pixels.
 test.use({ viewport: { width: 656, height: 1100 } });
 
+const ownFile = (site) =>
+  `${example("figure-script", site.url)}<wind-tunnel figure src="my-figure.txt">An ID makes a retry safe.</wind-tunnel>`;
 const downloads = (host) => host.served.filter(({ file }) => file.endsWith(".wasm")).length;
 const heightOf = (frame) => frame.evaluate(() => innerHeight);
 const hasColor = (locator, color) => expect(locator).toHaveCSS("background-color", color);
@@ -34,7 +37,7 @@ test("the guide's figure joins its page, and shares a download with one that nam
   openCourse,
 }) => {
   const site = await serve({ headers: { "Cache-Control": "no-store" } });
-  await openCourse(`<body style="background: ${CREAM}">${example("figure", site.url)}`, {
+  await openCourse(`<body style="background: ${CREAM}">${ownFile(site)}`, {
     "/typo.txt": FILE.replace("--subjects", "--subject"),
     "/spent.txt": FILE.replace(/```controls[\s\S]*/, `\`\`\`controls\n${example("figure-spent")}\`\`\`\n`),
     "/more.txt":
@@ -107,7 +110,11 @@ test("the guide's figure joins its page, and shares a download with one that nam
   expect(warnings).toEqual([]);
 });
 
-test("Publish gives all that a figure needs, and its image waits for one press", async ({ page, serve }) => {
+test("Publish gives all that a figure needs, and its image waits for one press", async ({
+  page,
+  serve,
+  problems,
+}) => {
   await visit(page, "?write=figure");
   const preview = page.frameLocator("iframe");
   await expect(button(preview, "Reset")).toBeVisible();
@@ -133,9 +140,16 @@ test("Publish gives all that a figure needs, and its image waits for one press",
   await expect(button(preview, "Buy")).toBeVisible();
 
   await page.getByRole("tab", { name: "Publish" }).click();
-  await page.getByLabel("Show an image").check();
   await page.getByLabel("from my own site").check();
-  const html = await page.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
+  const field = (name) => page.getByRole("textbox", { name }).inputValue();
+  const [script, block] = [
+    await field("The script for your site"),
+    await field("The Markdown for your page"),
+  ];
+  await page.getByLabel("Use files instead").check();
+  await expect(page.getByText(/It unpacks to \d+ kB\./)).toBeVisible();
+  await expect(page.getByText(/It unpacks to [\d.]+ MB\./).first()).toBeVisible();
+  const html = script + (await field("The Markdown for your page"));
   const folder = folderWith({
     "index.html": coursePage(`<body style="background: ${BROWN}">${html}`),
     "auto.html": coursePage(
@@ -143,15 +157,11 @@ test("Publish gives all that a figure needs, and its image waits for one press",
         .replaceAll("my-figure", "room-for-three-orders")
         .replace(" figure ", ' figure start="auto" '),
     ),
+    "block.html": coursePage(script + block),
+    "ours.html": coursePage(`${script}<wind-tunnel figure="key-value-race"></wind-tunnel>`),
     "favicon.ico": "",
   });
-  for (const name of [".txt", "-light.svg", "-dark.svg"].map((end) => `room-for-three-orders${end}`)) {
-    const [file] = await Promise.all([
-      page.waitForEvent("download"),
-      button(page, `Download ${name}`).click(),
-    ]);
-    await file.saveAs(join(folder, name));
-  }
+  await downloadInto(page, folder, "Download the figure's files");
   await downloadInto(page, folder);
   const host = await serve({ dist: folder, prefix: "/", cors: false });
   await page.goto(host.url);
@@ -180,15 +190,6 @@ test("Publish gives all that a figure needs, and its image waits for one press",
     await expect(frame.getByRole("img")).toContainText("mug 3");
   });
 
-  await test.step("Open keeps the author's controls, and offers no playground that the zip lacks", async () => {
-    const open = (await frameOf(page)).getByRole("link", { name: "Open" });
-    const [tab] = await Promise.all([page.context().waitForEvent("page"), open.click()]);
-    await started(tab);
-    await expect(button(tab, "Buy")).toBeVisible();
-    await expect(tab.getByRole("navigation", { name: "Playgrounds" })).toHaveCount(0);
-    await tab.close();
-  });
-
   await test.step("paper gets the light image", async () => {
     await page.emulateMedia({ media: "print" });
     await expect(image).toHaveAttribute("src", /-light\.svg$/);
@@ -203,6 +204,41 @@ test("Publish gives all that a figure needs, and its image waits for one press",
     await page.reload();
     await started(await frameOf(page));
     await expect(image).toHaveCount(0);
+  });
+
+  await test.step("the zip plays the block and our figures, without Open", async () => {
+    for (const [file, label] of Object.entries({
+      "block.html": "Buy",
+      "ours.html": "Both change the price",
+    })) {
+      await page.goto(host.url + file);
+      const frame = await frameOf(page);
+      await button(frame, label).click();
+      await expect(timeline(frame)).toBeVisible();
+      await expect(frame.getByRole("link")).toHaveCount(0);
+    }
+  });
+
+  await test.step("it plays no link, and takes content only from the origins that its owner lists", async () => {
+    problems.allow(/could not start/);
+    for (const file of ["embed.html", "figure-mirror-lag.html"]) {
+      await page.goto(`${host.url}windtunnel/${file}${fragment(FILE)}`);
+      await expect(page.getByText("plays figures only in pages of its own site")).toBeVisible();
+    }
+    const pages = {
+      "/": coursePage(script.replace("windtunnel/", `${host.url}$&`) + block),
+      "/favicon.ico": "",
+    };
+    const other = await serve({ prefix: "/none/", pages, hostname: "localhost" });
+    await page.goto(other.origin);
+    await expect((await frameOf(page)).getByText("listed in allowed-hosts.js")).toBeVisible();
+    const list = join(folder, "windtunnel", "allowed-hosts.js");
+    const body = readFileSync(list, "utf8").replace("[] }", `["${other.origin}"] }`);
+    await page.route("**/allowed-hosts.js", (route) =>
+      route.fulfill({ contentType: "text/javascript", body }),
+    );
+    await page.reload();
+    await expect(button(await frameOf(page), "Buy")).toBeVisible();
   });
 });
 
@@ -268,7 +304,7 @@ test("figures that start together share one download after the first has failed"
   problems.allow(/404|could not start/);
   const site = await serve({});
   await page.route("**/*.wasm", (route) => route.fulfill({ status: 404 }), { times: 1 });
-  await openCourse(example("figure", site.url).repeat(3));
+  await openCourse(ownFile(site).repeat(3));
   const frames = await Promise.all([0, 1, 2].map((nth) => frameOf(page, nth)));
   const counts = (selector) => Promise.all(frames.map((frame) => frame.locator(selector).count()));
   await expect.poll(() => counts("html[data-failed]")).toContain(1);

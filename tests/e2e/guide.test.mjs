@@ -19,7 +19,8 @@ import { DIST } from "./support/host.mjs";
 
 /** The examples that need more than a page, and the files that run them. */
 const ELSEWHERE = {
-  figure: "figure-element",
+  "figure-block": "figure-block",
+  "figure-script": "figure-block",
   "figure-file": "figure-element",
   "figure-controls": "figure-element",
   "figure-spent": "figure-element",
@@ -29,21 +30,12 @@ const ELSEWHERE = {
   figures: "figure-element",
   "figure-image": "figure-element",
   "mkdocs-config": "mkdocs",
-  "mkdocs-page": "mkdocs",
+  "generator-page": "mkdocs",
   reveal: "deck",
   deck: "deck",
 };
 /** The recipes for site generators that are too large to install for a test. */
-const TRIED_BY_HAND = [
-  "docusaurus-config",
-  "docusaurus-page",
-  "vitepress-config",
-  "vitepress-page",
-  "hugo-shortcode",
-  "hugo-page",
-  "mdbook-page",
-  "jekyll-page",
-];
+const TRIED_BY_HAND = ["docusaurus-config", "vitepress-config", "hugo-shortcode"];
 /** The examples that run by default. Other tests use the features of the rest. */
 const REPRESENTATIVES = ["element", "methods"];
 

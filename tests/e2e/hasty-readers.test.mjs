@@ -27,7 +27,7 @@ test("a drag outlasts the arrival of the engine", async ({ page }) => {
   await page.mouse.move(x + width, y + height / 2);
   await page.mouse.up();
   await started(page);
-  await expect(page.getByRole("slider")).toHaveAttribute("aria-valuetext", "3 s");
+  await expect(page.getByRole("slider", { name: "Latency" })).toHaveAttribute("aria-valuetext", "3 s");
 });
 
 test("a double click on a still runs a press once", async ({ page }) => {

@@ -21,20 +21,23 @@ theme:
     - { scheme: default, toggle: { icon: material/weather-night, name: Dark mode } }
     - { scheme: slate, toggle: { icon: material/weather-sunny, name: Light mode } }
 plugins: []
+markdown_extensions: [pymdownx.superfences, pymdownx.highlight]
 `;
 
 /** Builds the course, and returns its host. */
 async function buildCourse(serve) {
+  const [ourLesson, ownLesson] = example("generator-page").split("\n\n");
   const folder = folderWith({
     ...Object.fromEntries(downloaded().map((file) => [`docs/windtunnel/${file}`, read(file)])),
     "docs/index.md": "# Welcome\n",
-    "docs/orders.md": example("mkdocs-page"),
-    "docs/workers.md": '# Workers\n\n<wind-tunnel lesson="a-worker-dies"></wind-tunnel>\n',
+    "docs/orders.md": `# Orders\n\n${ownLesson}`,
+    "docs/workers.md": `# Workers\n\n${ourLesson}`,
+    "docs/figure.md": `# Figure\n\n${example("figure-block")}\nThe text goes on.`,
     "docs/my-lesson.txt": TEMPLATE,
   });
   const course = await serve({ dist: join(folder, "site"), prefix: "/course/", cors: false });
   // Instant navigation follows only links below site_url.
-  const config = `site_name: A course\nsite_url: ${course.url}${THEME}${example("mkdocs-config")}`;
+  const config = `site_name: A course\nsite_url: ${course.url}${THEME}${example("mkdocs-config", "windtunnel/")}`;
   writeFileSync(join(folder, "mkdocs.yml"), config);
   const build = ["-m", "mkdocs", "build", "--strict"];
   execFileSync(process.env.PYTHON ?? "python3", build, { cwd: folder, stdio: "pipe" });
@@ -49,6 +52,16 @@ test("the site needs no file that a generator would convert or leave out", () =>
   expect(downloaded().filter(isSpecial)).toEqual([]);
   const cached = Array.from(String(read("service-worker.js")).matchAll(/\burl:"([^"]+)"/g), ([, url]) => url);
   expect([...cached, "build.txt", "service-worker.js"].sort()).toEqual(downloaded().sort());
+});
+
+test("the guide's block becomes a figure", async ({ page, serve }) => {
+  const course = await buildCourse(serve);
+  await page.goto(`${course.url}figure/`);
+  const frame = await frameOf(page);
+  await frame.getByRole("button", { name: "Publish an order" }).click();
+  await expect(frame.getByRole("img")).toContainText("order 1");
+  await expect(page.locator("article pre")).toBeHidden();
+  await expect(page.getByText("The text goes on.")).toBeVisible();
 });
 
 test("lessons come and go with instant navigation, and follow the dark mode", { tag: "@full" }, async ({

@@ -15,7 +15,8 @@ use crate::{licenses, tools};
 const LICENSES: &str = "LICENSES.txt";
 
 /// The modules in `src/js` that make up the script `embed.js`, each after those that it imports.
-const ELEMENT_MODULES: [&str; 3] = ["embed-page.js", "embed-image.js", "embed.js"];
+const ELEMENT_MODULES: [&str; 5] =
+    ["embed-page.js", "embed-image.js", "embed-source.js", "embed-tick.js", "embed.js"];
 
 /// Finishes the staged site. Each step builds on those before it.
 pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
@@ -37,6 +38,7 @@ pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
     licenses::write(sh, &folder.join(LICENSES))?;
     copy_lessons_as_text(sh, folder)?;
     list_package_files(sh, folder)?;
+    list_file_sizes(sh, folder)?;
     list_site_files(sh, folder, is_complete_site)?;
     if is_complete_site {
         let offline = cmd!(sh, "node xtask/offline.mjs {folder}").quiet();
@@ -158,6 +160,16 @@ fn list_package_files(sh: &Shell, folder: &Path) -> Result<()> {
     let is_in_package = |path: &String| path.starts_with("fonts/") || path.starts_with("programs/");
     paths.extend(all_files(sh, folder)?.into_iter().filter(is_in_package));
     Ok(sh.write_file(folder.join("package-files.txt"), paths.join("\n"))?)
+}
+
+/// Writes the sizes of the files, as `crates/scorm/src/sizes.rs` reads them.
+fn list_file_sizes(sh: &Shell, folder: &Path) -> Result<()> {
+    let mut entries = Vec::new();
+    for path in all_files(sh, folder)? {
+        entries.push(format!("{path:?}:{}", folder.join(&path).metadata()?.len()));
+    }
+    let json = format!(r#"{{"is_release":{},"bytes":{{{}}}}}"#, is_release(sh), entries.join(","));
+    Ok(sh.write_file(folder.join("file-sizes.json"), json)?)
 }
 
 /// Lists the files of a copy of the site. The service worker comes later, because it has the list's hash.

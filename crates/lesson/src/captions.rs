@@ -123,6 +123,20 @@ impl Captions {
     pub fn queries(&self) -> impl Iterator<Item = &Query> {
         self.all.iter().flat_map(AuthorCaption::queries)
     }
+
+    /// Returns whether a caption is about a call that fails, so that its author intends one.
+    pub(crate) fn expect_failure(&self) -> bool {
+        self.queries().any(asks_for_failure)
+    }
+}
+
+fn asks_for_failure(query: &Query) -> bool {
+    match query {
+        Query::Event { kind, .. } => FAILURE_EVENTS.contains(kind),
+        Query::Result(count) => matches!(count, Count::Rejected | Count::Unanswered),
+        Query::Of(_, property) => property.attribute.meaning == Some(Meaning::Failure),
+        Query::Elapsed | Query::Looked(_) => false,
+    }
 }
 
 impl AuthorCaption {
@@ -141,12 +155,6 @@ impl AuthorCaption {
 
     /// Returns whether its conditions ask for a failed call, and find one.
     pub fn mentions_failure(&self, world: &World, press: &Context) -> bool {
-        let asks_for_failure = |query: &Query| match query {
-            Query::Event { kind, .. } => FAILURE_EVENTS.contains(kind),
-            Query::Result(count) => matches!(count, Count::Rejected | Count::Unanswered),
-            Query::Of(_, property) => property.attribute.meaning == Some(Meaning::Failure),
-            Query::Elapsed | Query::Looked(_) => false,
-        };
         self.condition_queries()
             .any(|query| asks_for_failure(query) && query.answer(world, press).is_truthy())
     }

@@ -203,7 +203,8 @@ pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnos
 pub(crate) fn failing_controls(controls: &Controls, start: &World) -> Vec<Diagnostic> {
     let failing = controls.all.iter().enumerate().filter_map(|(index, control)| {
         let press = first_press(controls, index, start)?.ok()?;
-        let why = run_briefly(press, start.clone()).err()?.why;
+        let error = run_briefly(press, start.clone()).err()?;
+        let why = error.why.trim_start_matches("nats: ");
         Some(Diagnostic::new(
             control.line,
             format!(

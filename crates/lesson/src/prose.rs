@@ -152,8 +152,8 @@ impl EntityKind {
 
 /// The errors for Markdown that has no place in the model.
 pub(super) const NO_HTML: &str =
-    "a lesson cannot contain HTML; use Markdown, or put it between backticks to show it as code";
-const NO_IMAGES: &str = "a lesson cannot show images; leave out the ! to link to the picture";
+    "the text cannot contain HTML; use Markdown, or put it between backticks to show it as code";
+const NO_IMAGES: &str = "the text cannot show images; leave out the ! to link to the picture";
 
 /// Parses one line of inline Markdown, such as a question or a choice; `line` is for error messages.
 pub(super) fn parse_inline(text: &str, line: u32) -> ParseResult<Vec<StyledText>> {

@@ -130,7 +130,9 @@ impl Class {
             Self::Mirror => "A message is on its way to a stream that copies it.",
             Self::Control => "An app or a server asks for something.",
             Self::ControlReply => "It answers a request.",
-            Self::Replicate => "The leader, or the winner of an election, adds to a follower's log.",
+            Self::Replicate => {
+                "The leader, or the winner of an election, adds to a follower's log."
+            }
             Self::ReplicateAck => "A follower confirms that its log is up to date so far.",
             Self::Vote => "A candidate asks for a vote, or gets the answer. It needs a majority.",
             Self::Heartbeat => "It shows that its sender is alive.",

@@ -5,9 +5,8 @@ use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{page, third_party};
-use windtunnel_shapes::svg::ColorScheme;
 
-use crate::{figure_image, lesson_editor};
+use crate::lesson_editor;
 
 /// The height of a figure in pixels, until its preview has measured it.
 pub const USUAL_FIGURE_HEIGHT: u32 = 490;
@@ -107,8 +106,6 @@ pub struct Embed {
     pub has_tick: bool,
     /// True if a playground is shown as a figure.
     pub is_figure: bool,
-    /// The name with which the files of a figure's images begin, if they lie beside the host page.
-    pub image_stem: Option<String>,
     /// True if it starts without a press.
     pub starts_by_itself: bool,
     /// `light` or `dark`; none if it follows the reader or the host.
@@ -127,7 +124,6 @@ impl Embed {
             summary: String::new(),
             file: None,
             is_figure: false,
-            image_stem: None,
             starts_by_itself: false,
             theme: None,
             panels: None,
@@ -187,29 +183,15 @@ impl Embed {
         pairs.extend(self.options());
         pairs.push(self.title_attribute());
         format!(
-            "<script{}></script>\n<wind-tunnel{}>{}{}</wind-tunnel>",
-            attributes([("src", format!("{site}embed.js"))]),
+            "{}\n<wind-tunnel{}>{}</wind-tunnel>",
+            script(site),
             attributes(pairs),
-            self.picture(),
             self.fallback(site)
         )
     }
 
-    /// Returns the `<picture>` with a figure's images, or nothing if it has none.
-    fn picture(&self) -> String {
-        let Some(stem) = &self.image_stem else { return String::new() };
-        let file = |scheme| figure_image::file_name(stem, scheme);
-        let dark = attributes([
-            ("media", "(prefers-color-scheme: dark)".to_owned()),
-            ("srcset", file(ColorScheme::Dark)),
-        ]);
-        let light = attributes([("src", file(ColorScheme::Light)), ("alt", self.title.clone())]);
-        // JSX accepts only closed tags.
-        format!("<picture><source{dark} /><img{light} /></picture> ")
-    }
-
     /// Returns what feeds, search engines and readers without scripts get in place of the element.
-    fn fallback(&self, site: &str) -> String {
+    pub(crate) fn fallback(&self, site: &str) -> String {
         let address = format!("{site}{}{}", self.subject.page(), self.subject.fragment());
         let summary = match self.summary.as_str() {
             "" => "This is an interactive simulation of NATS JetStream.",
@@ -237,6 +219,11 @@ impl Embed {
     }
 }
 
+/// Returns the HTML that loads the script which defines the element.
+pub fn script(site: &str) -> String {
+    format!("<script{}></script>", attributes([("src", format!("{site}embed.js"))]))
+}
+
 /// Returns the message, as JSON, with which a frame gets a file as it would from the element. A link would be
 /// marked as third-party, which makes a figure taller.
 pub fn open_message(markdown: &str) -> String {
@@ -249,7 +236,7 @@ pub fn theme_message(theme: &str) -> String {
 }
 
 /// Writes attributes, each after a space.
-fn attributes(pairs: impl IntoIterator<Item = (&'static str, String)>) -> String {
+pub(crate) fn attributes(pairs: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let write = |(name, value): (&str, String)| {
         if value.is_empty() {
             format!(" {name}")
@@ -261,9 +248,13 @@ fn attributes(pairs: impl IntoIterator<Item = (&'static str, String)>) -> String
 }
 
 /// Escapes text that may come from a third-party lesson. In the source of a site, a brace could begin an
-/// expression of MDX or a template, and a bracket a Markdown link.
-fn escape(text: &str) -> String {
-    let html = text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
+/// expression of MDX or a template, and a bracket a Markdown link. A line break could end the HTML.
+pub(crate) fn escape(text: &str) -> String {
+    let html = text
+        .replace(char::is_control, " ")
+        .replace('&', "&amp;")
+        .replace('"', "&quot;")
+        .replace('<', "&lt;");
     html.replace('{', "&#123;").replace('[', "&#91;")
 }
 
@@ -310,19 +301,13 @@ mod tests {
             r#"Cut the link. <a href="/playground-mirror.html">Open the simulation</a>.</wind-tunnel>"#
         );
         assert_eq!(embed.element("/", 412).lines().last(), Some(element));
-        embed.image_stem = Some("a".to_owned());
-        let picture = concat!(
-            r#"><picture><source media="(prefers-color-scheme: dark)" srcset="a-dark.svg" />"#,
-            r#"<img src="a-light.svg" alt="Mirror" /></picture> Cut the link. <a "#
-        );
-        assert!(embed.element("/", 412).contains(picture));
     }
 
     #[test]
     fn a_title_and_a_summary_stay_text() {
         let mut embed = Embed::new(EmbedContent::third_party("x"), r#""><img src=x>"#);
-        embed.summary = "<b>{run()} ![](x)".to_owned();
-        assert!(embed.element(SITE, 0).contains(">&lt;b>&#123;run()} !&#91;](x) <a "));
+        embed.summary = "<b>{run()}\r\r![](x)".to_owned();
+        assert!(embed.element(SITE, 0).contains(">&lt;b>&#123;run()}  !&#91;](x) <a "));
         for html in [embed.iframe(SITE, 0), embed.element(SITE, 0)] {
             assert!(html.contains(r#"title="NATS JetStream: &quot;>&lt;img src=x>""#), "{html}");
         }

@@ -15,6 +15,7 @@ pub mod embed;
 pub mod figure_image;
 pub mod host;
 pub mod lesson_editor;
+pub mod own_figure;
 mod pacing;
 mod player;
 #[cfg(test)]

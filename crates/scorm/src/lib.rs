@@ -7,16 +7,19 @@
 
 mod manifest;
 mod pages;
+mod sizes;
 mod unit;
 
 use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 
 use windtunnel_lesson::page;
+use windtunnel_lesson::playground::FIGURE_FOLDER;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-pub use pages::restrict_page;
+pub use pages::{restrict_page, restrict_to_hosts};
+pub use sizes::{FILE_SIZES, FileSizes, format_size};
 use unit::PROGRAMS;
 pub use unit::Unit;
 
@@ -43,6 +46,8 @@ pub enum FileContent {
         /// The author's own lesson that it plays, if any.
         markdown: Option<String>,
     },
+    /// The site's page with this path, which must go through [`restrict_to_hosts`].
+    FigurePage(String),
 }
 
 /// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
@@ -86,11 +91,25 @@ pub fn plan_site(listed: &str) -> BTreeMap<String, FileContent> {
     plan_copy(listed.lines(), include_str!("site-readme.txt"))
 }
 
-/// Returns the files that an author's own figures need. `listed` is the text of [`FILE_LIST`].
-pub fn plan_figures(listed: &str) -> BTreeMap<String, FileContent> {
+/// Returns the files that an author's own figures need, and ours. `listed` is the text of [`FILE_LIST`], and
+/// `site` that of [`SITE_FILE_LIST`].
+pub fn plan_figures(listed: &str, site: &str) -> BTreeMap<String, FileContent> {
     let is_needed = |path: &&str| !path.starts_with(PROGRAMS) && !path.ends_with("/index.json");
-    let paths = listed.lines().filter(is_needed).chain([page::EMBED, "embed.js"]);
-    plan_copy(paths, include_str!("figures-readme.txt"))
+    let mut paths: Vec<String> = listed.lines().filter(is_needed).map(str::to_owned).collect();
+    paths.push("embed.js".to_owned());
+    let mut pages = vec![page::EMBED.to_owned()];
+    let figures = site.lines().filter(|path| path.starts_with(FIGURE_FOLDER));
+    for figure in figures.filter_map(|path| path.strip_suffix(".txt")) {
+        paths.extend([format!("{figure}.txt"), format!("{figure}.svg")]);
+        pages.push(page::for_lesson(&format!("{figure}.md")));
+    }
+    let mut files = plan_copy(paths.iter().map(String::as_str), include_str!("figures-readme.txt"));
+    for page in pages {
+        files.insert(format!("{SITE_FOLDER}{page}"), FileContent::FigurePage(page));
+    }
+    let hosts = FileContent::Text(include_str!("allowed-hosts.js").to_owned());
+    files.insert(format!("{SITE_FOLDER}{}", pages::ALLOWED_HOSTS), hosts);
+    files
 }
 
 fn plan_copy<'a>(
@@ -173,6 +192,20 @@ mod tests {
             |text: &str| planned(text, true).keys().filter(|it| it.contains(PROGRAMS)).count();
         assert_eq!(runtimes(python), 2);
         assert_eq!(runtimes(&python.replace("program python", "program javascript")), 1);
+    }
+
+    #[test]
+    fn the_copy_for_figures_has_ours_and_no_page_that_takes_any_link() {
+        let site = "index.html\nfigures/a.txt\nfigures/a.svg\nfigures/streams.svg\nlessons/b.txt";
+        let files = plan_figures(LISTED, site);
+        let paths: Vec<_> =
+            files.keys().filter_map(|path| path.strip_prefix(SITE_FOLDER)).collect();
+        let expected =
+            "a.wasm allowed-hosts.js embed.html embed.js figure-a.html figures/a.svg figures/a.txt";
+        assert_eq!(paths.join(" "), expected);
+        for (path, content) in &files {
+            assert_eq!(path.ends_with(".html"), matches!(content, FileContent::FigurePage(_)));
+        }
     }
 
     #[test]

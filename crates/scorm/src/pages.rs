@@ -4,6 +4,9 @@ use maud::{DOCTYPE, Markup, html};
 
 use crate::unit::Unit;
 
+/// The script in which the owner of a copy for figures lists the origins of other sites.
+pub(crate) const ALLOWED_HOSTS: &str = "allowed-hosts.js";
+
 /// The option that leaves out the tab *Program*, and with it the *Run* of samples.
 const PANELS_WITHOUT_PROGRAM: &str = "&panels=results,sequence,wire,console,legend";
 
@@ -18,6 +21,13 @@ pub fn restrict_page(page: &str, markdown: Option<&str>) -> String {
     let lesson = html! { @if let Some(text) = markdown { meta name="lesson" content=(text); } };
     let page = page.replacen("<html", "<html data-package", 1);
     page.replacen("</head>", &format!("{}</head>", lesson.into_string()), 1)
+}
+
+/// Returns a page of the site for the copy that has only the files for figures. That lies on an author's
+/// domain, so it takes content only from the pages of some origins. `src/js/boot.js` reads what is added.
+pub fn restrict_to_hosts(page: &str) -> String {
+    let page = page.replacen("<html", "<html data-figures-only", 1);
+    page.replacen("<script", &format!(r#"<script src="{ALLOWED_HOSTS}"></script><script"#), 1)
 }
 
 /// Returns the page that frames the lesson with this index.

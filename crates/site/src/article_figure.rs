@@ -12,6 +12,7 @@ use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_lesson::third_party::link;
 use windtunnel_lesson::{Lesson, page, parse_snippet};
 use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
+use windtunnel_player::own_figure::OwnFigure;
 use windtunnel_player::{Player, lesson_editor};
 use windtunnel_samples::{self as samples, Code, Language};
 
@@ -54,6 +55,7 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
         starts_by_itself: lesson_editor::has_steady_traffic(figure),
         ..Embed::new(EmbedContent::Lesson(placed.file.clone()), &figure.title)
     };
+    let own = OwnFigure { text: &source, height, starts_by_itself: embed.starts_by_itself };
     let codes = codes(&placed.calls, figure)?;
     let name = page::name(&placed.file).trim_start_matches(FIGURE_FOLDER);
     // A screen reader lists the folds of all figures together.
@@ -75,13 +77,13 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
                     pre tabindex="0" data-site=(UNKNOWN_SITE) { (embed.element(UNKNOWN_SITE, height)) }
                     p {
                         span {
-                            "Or change its source: "
+                            "To change it, keep the script and paste this block into your Markdown, or "
                             a href={ "./?write" (link::encode(&source, 0)) } { "open a copy in the editor" }
                             "."
                         }
-                        (copy_button("Copy the source"))
+                        (copy_button("Copy the block"))
                     }
-                    pre tabindex="0" { (source) }
+                    pre tabindex="0" { (own.block()) }
                 }
             }
         }

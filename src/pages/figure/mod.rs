@@ -24,8 +24,7 @@ use crate::widgets::translation::{phrase, replaced};
 use picture::Picture;
 use time_row::TimeRow;
 
-const NO_PLAYGROUND: &str =
-    "Only a playground can be a figure. Remove the option \"figure\" to show this content.";
+const NO_PLAYGROUND: &str = "A figure needs a block of controls, and no steps. To show a lesson, remove the option \"figure\".";
 
 /// The whole page with `?figure=1`.
 #[component]
@@ -39,10 +38,15 @@ pub(super) fn FigurePage(options: UrlOptions) -> impl IntoView {
     let is_empty = move || loader.playground.read().is_none();
     // Otherwise the host has yet to send the content.
     let has_content = move || options.names_something() || loader.lesson.read().is_some();
+    let unsuitable = Memo::new(move |_| {
+        let has_settled = !loader.loading.get() && loader.failure.read().is_none();
+        (is_empty() && has_content() && has_settled).then(|| NO_PLAYGROUND.to_owned())
+    });
+    if is_framed() {
+        host::report_shown(move || unsuitable.get());
+    }
     let error = Memo::new(move |_| {
-        let is_unsuitable = is_empty() && has_content() && !loader.loading.get();
-        let error = loader.failure.get().or_else(|| loader.error.get());
-        error.or_else(|| is_unsuitable.then(|| NO_PLAYGROUND.to_owned()))
+        loader.failure.get().or_else(|| loader.error.get()).or_else(|| unsuitable.get())
     });
     // The link to a moment cannot hold an author's file as well, and without it there would be no controls.
     let address = move || match untrack(|| loader.shown_third_party()) {

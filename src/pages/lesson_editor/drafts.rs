@@ -167,7 +167,7 @@ impl DraftStore {
         if let Err(why) = check_size(text.len() as u64) {
             self.note.set(format!("Nothing was pasted: {why}."));
         } else if lesson_editor::is_complete_lesson(&text) {
-            self.replace(&text, "the pasted lesson");
+            self.replace(&text, "the pasted text");
         } else if let Some(file) = data
             .files()
             .and_then(|files| files.get(0))

@@ -3,6 +3,7 @@
 
 pub(super) mod drafts;
 mod editor;
+mod freeze_guard;
 mod guide;
 mod own_page;
 pub(super) mod package;
@@ -33,6 +34,7 @@ use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::phrase;
 use drafts::{DraftButtons, DraftStore};
 use editor::{Editor, Findings};
+use freeze_guard::FreezeGuard;
 use guide::Guide;
 use own_page::PageOptions;
 use preview::{FigurePreview, PagePreview, Playable};
@@ -40,7 +42,7 @@ use publish::Publish;
 
 /// The pause in typing after which the draft is checked, in milliseconds.
 const PAUSE_MS: u32 = 500;
-const NO_PREVIEW: &str = "The preview appears once the lesson can be played.";
+const NO_PREVIEW: &str = "The preview appears once the file can be played.";
 const PREVIEW: &str = "Preview";
 const FORMAT: &str = "Format";
 const PUBLISH: &str = "Publish";
@@ -52,6 +54,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     store.open_linked();
     store.guard_unsaved();
     let text = store.text;
+    let guard = FreezeGuard::new(&text.read_untracked());
     let field = NodeRef::<Textarea>::new();
     let reviewer = Reviewer::default();
     // None before the first review, and if the last one was stopped.
@@ -63,6 +66,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     let edits = StoredValue::new(0_u64);
     let check = move |text: String| {
         let edit = edits.get_value();
+        freeze_guard::mark(&text);
         spawn_local(async move {
             let new_verdict = match reviewer.review(&text, Audience::Author).await {
                 Ok(verdict) => Some(verdict),
@@ -85,11 +89,15 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
             {
                 trial.set(Some(state));
             }
+            freeze_guard::unmark_after_preview(&text).await;
         });
     };
     Effect::new(move |before: Option<()>| {
         let typed = text.get();
         edits.update_value(|edits| *edits += 1);
+        if guard.is_holding.get() {
+            return;
+        }
         spawn_local(async move {
             TimeoutFuture::new(before.map_or(0, |()| PAUSE_MS)).await;
             if text.get_untracked() == typed {
@@ -130,6 +138,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
             <main class="write__main">
                 <section class="write__draft" aria-label="Draft">
                     <DraftButtons store/>
+                    {guard.notice()}
                     <Editor store field verdict/>
                     <Findings field verdict trial reviewer/>
                 </section>

@@ -9,7 +9,7 @@ use windtunnel_player::lesson_editor;
 use windtunnel_scorm::{FILE_LIST, Unit, plan};
 
 use super::drafts::DraftStore;
-use crate::actions::zip::{Zip, download_button};
+use crate::actions::zip::{DOWNLOAD, Zip, download_button};
 use crate::browser::fetch::fetch_text;
 use crate::state::catalog;
 use crate::state::slices::{work_briefly, yield_to_browser};
@@ -58,7 +58,9 @@ pub(in crate::pages) fn PackageForm(
         let title = format!("{} (playground)", it.title());
         choice_checkbox(chosen, Choice::BuiltIn(it.file.to_owned()), title)
     });
-    let contents = move || plan_package(title.get(), chosen.get(), store.all());
+    // Typing changes the size too little to review the drafts again.
+    let contents =
+        move || plan_package(title.get_untracked(), chosen.get(), untrack(|| store.all()));
     view! {
         <div class="package">
             <p>
@@ -74,7 +76,7 @@ pub(in crate::pages) fn PackageForm(
                 "Course title "
                 <input placeholder=UNTITLED on:input=move |event| title.set(event_target_value(&event))/>
             </label>
-            {download_button(contents)}
+            {download_button(DOWNLOAD, contents)}
         </div>
     }
     .into_any()

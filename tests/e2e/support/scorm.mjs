@@ -23,11 +23,8 @@ export const PLATFORM_FILES = {
 };
 
 /** Presses the button of the open form, and unpacks its zip into a folder. */
-export async function downloadInto(page, folder) {
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    button(page, "Download the zip").click(),
-  ]);
+export async function downloadInto(page, folder, label = "Download the zip") {
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, label).click()]);
   execFileSync(process.env.PYTHON ?? "python3", ["-m", "zipfile", "-e", await download.path(), folder]);
 }
 

@@ -22,6 +22,8 @@ const SETUP_CALL_TIMEOUT: Span = Span::secs(20);
 const TOTAL_SETUP_TIMEOUT: Span = Span::secs(300);
 /// The latency between the servers of a cluster from which their first election can fail.
 const SLOW_ROUTE: Span = Span::millis(100);
+/// The most one-way trips over its link that an app gets to connect and make its first requests.
+const MAX_TRIPS_TO_GET_READY: u64 = 10;
 
 impl World {
     /// The most work that building a world may take, far more than any lesson or playground needs.
@@ -128,13 +130,23 @@ impl World {
             self.start_behaviour(client);
         }
         if topology.clients.iter().any(|spec| spec.behaviour.is_some()) {
+            let latencies = topology.clusters.iter().map(|cluster| cluster.access.latency);
+            let end =
+                self.now() + Span(MAX_TRIPS_TO_GET_READY * latencies.max().unwrap_or_default().0);
             self.settle(time_to_get_ready(&topology), limit).await?;
+            while self.has_app_getting_ready() && self.now() < end {
+                self.settle(SETTLE_TIME, limit).await?;
+            }
         }
         for client in topology.clients.iter().filter(is_publisher) {
             self.start_behaviour(client);
         }
         self.with_record(super::results::Record::begin);
         Ok(self)
+    }
+
+    fn has_app_getting_ready(&self) -> bool {
+        self.apps().filter_map(|app| self.client(app)).any(Client::is_getting_ready)
     }
 
     fn has_gateways(&self) -> bool {

@@ -160,6 +160,12 @@ impl Query {
         let has_no_answer = property.answer(world, &located) == ConditionValue::None;
         match thing {
             Selector::Message(..) | Selector::Key(..) | Selector::Object(..) => None,
+            Selector::Stream(cluster, name) if located.found(world).is_empty() => {
+                let bucket = Selector::Stream(cluster.clone(), format!("KV_{name}"));
+                let is_bucket = bucket.located(world).is_ok_and(|it| !it.found(world).is_empty());
+                let hint = format!("; the stream of the bucket {name} is KV_{name}");
+                Some(format!("there is no {thing}{}", if is_bucket { &hint } else { "" }))
+            }
             _ if located.found(world).is_empty() => Some(format!("there is no {thing}")),
             Selector::Link(..) if has_no_answer => Some(format!("there is no {thing}")),
             Selector::App(_) if has_no_answer && meaning == Some(Meaning::Setting) => {

@@ -170,7 +170,7 @@ fn parse_settings<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
         if line.trim().is_empty() || line.trim_start().starts_with("# ") {
             continue;
         }
-        if line.starts_with(' ') {
+        if line.starts_with([' ', '\t']) {
             match entries.last_mut() {
                 Some(entry) => entry.below.push((line_number, line)),
                 None => bail!(line_number, "an indented line belongs below a key"),

@@ -49,7 +49,7 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     let lines: Vec<Line<'_>> = lines.skip_while(|(_, line)| line.is_empty()).collect();
     let wrong = |what: &str| Err(vec![Diagnostic::new(1, what)]);
     let Some((&(_, "---"), rest)) = lines.split_first() else {
-        return wrong("a lesson begins with --- and its title, summary, topology …");
+        return wrong("a file begins with --- and its title, summary, topology …");
     };
     let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
         return wrong("the front matter is not closed with ---");

@@ -51,17 +51,17 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
             Part::Captions(_) if !has_captions => has_captions = true,
             Part::Chart(_) if !has_chart => has_chart = true,
             Part::Chart(_) => {
-                errors.push(Diagnostic::new(item.line, "a playground can have only one chart"));
+                errors.push(Diagnostic::new(item.line, "a file can have only one chart"));
             }
             _ => errors.push(Diagnostic::new(
                 item.line,
-                "a playground has text, one controls block, and at most one block each of captions, chart \
-                 and status; for other blocks, begin a step with ##",
+                "a figure or playground has text, one controls block, and at most one block each of \
+                 captions, chart and status; for other blocks, begin a step with ##",
             )),
         }
     }
     if !has_controls {
-        errors.push(Diagnostic::new(step.line, "a playground needs a controls block"));
+        errors.push(Diagnostic::new(step.line, "a figure or playground needs a controls block"));
     }
     errors
 }
@@ -150,7 +150,8 @@ pub(super) fn read(lines: &[Line<'_>], is_playground: bool) -> Result<LessonBody
         errors.extend(empty.map(|step| Diagnostic::new(step.line, "this step is empty")));
         if steps.is_empty() {
             let last = lines.last().map_or(1, |(line, _)| *line);
-            errors.push(Diagnostic::new(last, "a lesson needs a step: ## HEADING"));
+            let what = "a lesson needs a step (## HEADING), and a figure a block that begins with ```controls";
+            errors.push(Diagnostic::new(last, what));
         }
     }
     if errors.is_empty() { Ok(LessonBody { steps, what_ifs }) } else { Err(errors) }

@@ -169,7 +169,7 @@ fn error_after_replacing(old: &str, new: &str) -> String {
 #[test]
 fn errors_name_the_file_the_line_and_the_correction() {
     for (old, new, at, says) in [
-        ("---\ntitle", "title", 1, "a lesson begins with ---"),
+        ("---\ntitle", "title", 1, "a file begins with ---"),
         ("title: A test\n", "", 1, "no title"),
         ("title: A test", "tilte: A test", 2, "available: title, summary"),
         ("title: A test", "title: A test\ntitle: B", 3, "appears twice"),

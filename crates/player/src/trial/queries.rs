@@ -175,7 +175,8 @@ impl OpenQuery {
     fn warning(&self) -> String {
         let missing = self.names.iter().find(|name| !name.known.contains(&name.wanted));
         if let Some(QueryName { noun, wanted, known }) = missing {
-            let near = nearest(wanted, known.iter().map(String::as_str));
+            let of_bucket = known.get(&format!("KV_{wanted}")).map(String::as_str);
+            let near = of_bucket.or_else(|| nearest(wanted, known.iter().map(String::as_str)));
             let guess = near.map(|near| format!(" Did you mean {near}?")).unwrap_or_default();
             return format!("the {noun} {wanted} never existed in a trial run.{guess}");
         }

@@ -5,6 +5,8 @@ use std::fs;
 use windtunnel_engine::kernel::{Job, block_on};
 use windtunnel_testing::{in_repository, read_content};
 
+use windtunnel_lesson::third_party::{Audience, Review};
+
 use super::*;
 
 const SHOP: &str = r#"---
@@ -108,6 +110,16 @@ fn a_query_that_never_has_a_value_is_warned_of() {
     assert_warns(&shop("key config size", "consumer ORDER-US/*", ""), "when:", "mean ORDERS-US?");
     let copy = "button: Copy|do: nats kv put config old {key config color value}";
     assert_warns(&shop("", "", copy), "config old", "mean colour?");
+}
+
+#[test]
+fn the_name_of_a_bucket_in_place_of_its_stream_gets_a_hint() {
+    let text = shop("{key config colour value}", "{stream config max-age}", "");
+    assert_warns(&text, "max-age", "Did you mean KV_config?");
+    let slider =
+        "|slider ttl: TTL, 1s 2s|value: stream config max-age|do: nats kv edit config --ttl {ttl}";
+    let verdict = Review::new(&shop("", "", slider), Audience::Author).finish();
+    assert!(verdict.errors().any(|it| it.what.ends_with("is KV_config")), "{:?}", verdict.findings);
 }
 
 #[test]

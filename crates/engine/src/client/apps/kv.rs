@@ -41,6 +41,11 @@ impl KvAppState {
         KvAppData { values: &self.values, leads: self.leads, seen: self.seen }
     }
 
+    /// Returns whether it watches a configuration whose initial values have yet to arrive.
+    pub(super) fn awaits_values(&self, settings: &KvApp) -> bool {
+        settings.job == Job::Config && self.open.is_some() && !self.is_live
+    }
+
     pub(super) fn activity(&self, settings: &KvApp, counters: &Counters) -> Activity {
         if settings.is_done(counters) && self.open.is_none() {
             return Activity::Done;

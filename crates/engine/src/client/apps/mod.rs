@@ -179,6 +179,17 @@ impl Client {
         })
     }
 
+    /// Returns whether it has a behaviour whose first requests are still open.
+    pub(crate) fn is_getting_ready(&self) -> bool {
+        let Some(app) = self.app() else { return false };
+        if let (AppState::Kv(state), Behaviour::Kv(settings)) = (&app.state, &*app.behaviour)
+            && state.awaits_values(settings)
+        {
+            return true;
+        }
+        matches!(self.activity(), Some(Activity::Preparing { .. }))
+    }
+
     /// Changes its behaviour, and applies the change.
     pub(in crate::client) fn apply_behaviour(
         &mut self,

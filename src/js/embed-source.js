@@ -1,0 +1,75 @@
+// Where the element <wind-tunnel> finds its author's own content: in a block of code between its tags, or in a
+// file. It only reads the host's page, so a framework can still hydrate that.
+
+/** The end of the name of a figure's light image. Its other files have the same beginning. */
+const LIGHT_IMAGE = /-light\.svg$/;
+/** A fenced block that no Markdown processor has seen, as in a page of plain HTML. */
+const RAW_BLOCK = /^(`{3,}).*\n([\s\S]*\n)\1\s*$/;
+
+/**
+ * Returns the text of highlighted code. Some highlighters break its lines with <br>, or number them.
+ * @param {Node} node
+ * @returns {string}
+ */
+function codeIn(node) {
+  if (node instanceof Text) return node.data;
+  if (!(node instanceof Element) || node.matches(".linenos")) return "";
+  return node.localName === "br" ? "\n" : Array.from(node.childNodes, codeIn).join("");
+}
+
+/**
+ * Returns the text of the block of code in an element, if it has one.
+ * @param {Element} element
+ */
+export function blockIn(element) {
+  const code = element.querySelector("pre code") ?? element.querySelector("pre");
+  return code ? codeIn(code) : RAW_BLOCK.exec(element.textContent.trim())?.[2];
+}
+
+/**
+ * Returns the address of another file from the same download as the image in an element, if it has one.
+ * @param {Element} element
+ * @param {string} ending
+ */
+export function besideImage(element, ending) {
+  const image = element.querySelector("img")?.src ?? "";
+  return LIGHT_IMAGE.test(image) ? image.replace(LIGHT_IMAGE, ending) : undefined;
+}
+
+/**
+ * Returns the text of a lesson on the host's site, or throws what its author should do.
+ * @param {string} src
+ */
+export async function fetchLesson(src) {
+  const url = new URL(src, document.baseURI);
+  /** @param {string} why */
+  const error = (why) => new Error(`The file ${url} cannot be loaded. ${why}`);
+  if (url.protocol === "file:") {
+    throw error("Browsers do not let a page read files. Serve the folder: python3 -m http.server");
+  }
+  const response = await fetch(url).catch(() => {
+    throw error("Check the connection. A file on another site needs CORS headers.");
+  });
+  const rename = url.pathname.endsWith(".md") ? " If your site converts .md files, name it .txt." : "";
+  if (!response.ok) throw error(`The server returned ${response.status}. Check the path in src.${rename}`);
+  const text = await response.text();
+  if (/^\s*---/.test(text)) return text;
+  if (/^\s*</.test(text)) throw error(`It is a web page, not Markdown.${rename}`);
+  throw error("It has no front matter (---). If you use Jekyll, begin the file with an empty line.");
+}
+
+/**
+ * Returns a link that opens a text in the editor. Its format is that of crates/lesson/src/third_party/link.rs.
+ * @param {string} text
+ * @param {string | undefined} site An address in Windtunnel's folder.
+ */
+export async function editorLink(text, site) {
+  const packed = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"));
+  const bytes = new Uint8Array(await new Response(packed).arrayBuffer());
+  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  const body = base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  const link = document.createElement("a");
+  Object.assign(link, { href: new URL(`./?write#md=1.${body}`, site).href, target: "_blank" });
+  link.append("Open it in the editor");
+  return link;
+}

@@ -1,0 +1,83 @@
+// A figure whose source is a block of code in its page, as Markdown processors and highlighters write it.
+// mkdocs.test.mjs has a real generator.
+
+import { coursePage, example, frameOf } from "./support/course.mjs";
+import { test as base, expect } from "./support/fixtures.mjs";
+import { button, visit } from "./support/page.mjs";
+
+const [, SOURCE] = /````text\n([\s\S]*)````/.exec(example("figure-block"));
+const EDITOR = { name: "Your lesson, in Markdown" };
+
+const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+const inElement = (code) => `<wind-tunnel figure><pre><code>${code}</code></pre></wind-tunnel>`;
+
+const test = base.extend({
+  /** Opens a page with the script and this HTML. It keeps the messages of all errors in `errors`. */
+  openCourse: ({ page, site, serve }, use) =>
+    use(async (html) => {
+      const listener = `<script>errors = []; addEventListener("windtunnel-error", (it) => errors.push(it.detail.message))</script>`;
+      const pages = {
+        "/": coursePage(example("figure-script", site.url) + listener + html),
+        "/favicon.ico": "",
+      };
+      await page.goto((await serve({ prefix: "/none/", pages, hostname: "localhost" })).origin);
+    }),
+});
+
+test("only a block in the element plays, and it follows its text without changing it", async ({
+  page,
+  openCourse,
+}) => {
+  const lines = SOURCE.split("\n").map((line) => `<span>${escaped(line)}<br></span>`);
+  const element = inElement(lines.join(""));
+  await openCourse(`${element}<div class="comment"><pre><code>${escaped(SOURCE)}</code></pre></div>`);
+  const frame = await frameOf(page);
+  await button(frame, "Publish an order").click();
+  await expect(frame.getByRole("img")).toContainText("order 1");
+  await expect(frame.locator(".third-party")).toHaveCount(0);
+  await expect(page.locator("iframe")).toHaveAttribute("title", "Windtunnel: One order");
+  await expect(page.locator(".comment pre")).toBeVisible();
+  const markup = await page.locator("wind-tunnel").evaluate((it) => it.innerHTML);
+  expect(markup.replaceAll("&gt;", ">")).toBe(element.replace(/<\/?wind-tunnel.*?>/g, ""));
+
+  await page
+    .locator("wind-tunnel code")
+    .evaluate((code, text) => code.replaceChildren(text), SOURCE.replace("Publish an order", "Buy"));
+  await expect(button(page.frameLocator("iframe"), "Buy")).toBeVisible();
+  expect(await page.evaluate(() => errors)).toEqual([]);
+});
+
+test("an error takes the block's place, fires an event, and leads to the editor", async ({
+  page,
+  openCourse,
+}) => {
+  const unreadable = SOURCE.replace("topology:", "topologie:");
+  // This one can be played, though its setup fails.
+  const playable = SOURCE.replace("--defaults", "--defaults --replicas 3");
+  await openCourse(inElement(escaped(unreadable)) + inElement(escaped(playable)));
+  const alerts = page.getByRole("alert");
+  await expect(alerts).toContainText([/Line 4: .*topologie/, /Line 9: /]);
+  expect(await page.evaluate(() => errors.length)).toBe(2);
+  const link = alerts.first().getByRole("link", { name: "Open it in the editor" });
+  await visit(page, await link.getAttribute("href"));
+  await expect(page.getByRole("textbox", EDITOR)).toHaveValue(unreadable);
+});
+
+test("a draft whose preview did not finish waits for a press", async ({ page, context }) => {
+  await visit(page, "?write");
+  // A frozen tab never gets to remove its mark.
+  await page.evaluate(() => (Storage.prototype.removeItem = () => {}));
+  await page.getByRole("textbox", EDITOR).fill(SOURCE);
+  await expect(button(page.frameLocator("iframe"), "Publish an order")).toBeVisible();
+  await page.close();
+
+  const again = await context.newPage();
+  await visit(again, "?write");
+  await expect(again.getByRole("textbox", EDITOR)).toHaveValue(SOURCE);
+  await expect(again.getByText("did not finish last time")).toBeVisible();
+  await expect(again.locator("iframe")).toHaveCount(0);
+  await button(again, "Check and preview it").click();
+  await expect(button(again.frameLocator("iframe"), "Publish an order")).toBeVisible();
+  await again.reload();
+  await expect(button(again.frameLocator("iframe"), "Publish an order")).toBeVisible();
+});
