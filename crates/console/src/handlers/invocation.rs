@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use windtunnel_engine::client::cli_template;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::nats::time::parse_duration;
@@ -38,6 +39,12 @@ pub struct Invocation {
 }
 
 impl Invocation {
+    /// Returns the most bytes that `{{Random}}` can make in its arguments and headers, for one message.
+    pub fn random_bytes(&self) -> u64 {
+        let texts = self.args.iter().chain(self.values("header"));
+        texts.map(|text| cli_template::random_bytes(text)).sum()
+    }
+
     /// Returns an argument by its index.
     pub(crate) fn arg(&self, index: usize) -> Option<&str> {
         self.args.get(index).map(String::as_str)

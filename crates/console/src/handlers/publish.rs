@@ -1,5 +1,7 @@
 //! `nats pub` and `nats request`.
 
+use std::cell::LazyCell;
+
 use windtunnel_engine::client::cli_template::{self, FunctionValues};
 use windtunnel_engine::client::{Call, CallOutcome, Draft};
 use windtunnel_engine::kernel::{Span, Time};
@@ -25,6 +27,8 @@ const MAX_RANDOM_BYTES: u64 = 100_000;
 const MAX_FOREGROUND_WAIT: Span = Span::secs(20);
 /// The servers' `max_payload` in bytes. The CLI sends nothing larger.
 pub(super) const MAX_PAYLOAD: usize = 1 << 20;
+/// The size at which the subject, body and headers of a message stop growing. No server accepts that much.
+const MAX_FILLED_BYTES: usize = 2 * MAX_PAYLOAD;
 
 /// `nats pub`
 pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
@@ -34,12 +38,7 @@ pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Hand
     }
     let count = count(invocation);
     let sleep = invocation.span("sleep").filter(|sleep| *sleep > Span::ZERO && count > 1);
-    let random_bytes: u64 = invocation
-        .args
-        .iter()
-        .chain(invocation.values("header"))
-        .map(|text| cli_template::random_bytes(text))
-        .sum();
+    let random_bytes = invocation.random_bytes();
     // Each message gets its own random text only within these limits, because it needs a call of its own.
     let has_own_random_text = random_bytes > 0
         && count <= MAX_CALLS
@@ -99,15 +98,16 @@ fn send(
     count: u32,
     prints_each: bool,
 ) -> HandlerResult {
+    let draft = LazyCell::new(message);
     let print = |run: &mut HandlerRun<'_>, at: Time, n: u32| {
         if prints_each {
-            let numbered = numbered(&message(), n.into());
+            let numbered = numbered(&draft, n.into());
             let size = numbered.text.len();
             let subject = quoted(&numbered.subject);
             run.log_at(at, format!("Published {size} bytes to {subject}"));
         }
     };
-    if run.is_next_op_new() && message().text.len() > MAX_PAYLOAD {
+    if run.is_next_op_new() && draft.text.len() > MAX_PAYLOAD {
         let stop = run.fail("nats: maximum payload exceeded");
         run.hint(
             "A message can be at most 1 MiB. An object store accepts larger data and splits it into chunks.",
@@ -115,7 +115,7 @@ fn send(
         return Err(stop);
     }
     if !invocation.is_on("jetstream") {
-        let view = run.start_op_with(|| Call::Publish { message: message(), count })?;
+        let view = run.start_op_with(|| Call::Publish { message: Draft::clone(&draft), count })?;
         let outcome = view.outcome.ok_or(Stop::Waiting)?;
         let CallOutcome::Sent { .. } = outcome else {
             return Err(run.fail(describe_failure(outcome)));
@@ -128,8 +128,12 @@ fn send(
     }
     let timeout = run.timeout();
     // The CLI sends each message once; only applications' clients retry.
-    let view =
-        run.start_op_with(|| Call::JsPublish { message: message(), count, retries: 0, timeout })?;
+    let view = run.start_op_with(|| Call::JsPublish {
+        message: Draft::clone(&draft),
+        count,
+        retries: 0,
+        timeout,
+    })?;
     run.advance_past(view);
     print_acks(run, view, count, prints_each, &print)
 }
@@ -286,16 +290,18 @@ fn filled(invocation: &Invocation, values: &FunctionValues<'_>) -> Draft {
     let mut message = draft(invocation);
     let mut rng = invocation.rng().fork(values.count);
     let headers = message.headers.iter_mut().map(|(_, value)| value);
+    let mut earlier_bytes = 0;
     for text in [&mut message.subject, &mut message.text].into_iter().chain(headers) {
         let mut filled = String::new();
         for (n, part) in text.split(LITERAL_BRACES).enumerate() {
             // Each part can grow to megabytes, and such a message is refused anyway.
-            if filled.len() > MAX_PAYLOAD {
+            if earlier_bytes + filled.len() > MAX_FILLED_BYTES {
                 break;
             }
             filled.push_str(if n > 0 { "{{" } else { "" });
             filled.push_str(&cli_template::fill(part, values, &mut rng));
         }
+        earlier_bytes += filled.len();
         *text = filled;
     }
     message

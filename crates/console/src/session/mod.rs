@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::object::{Download, File, ObjectResult};
 use windtunnel_engine::client::{Call, CallOutcome, Client, OpId};
-use windtunnel_engine::kernel::Rng;
+use windtunnel_engine::kernel::{Rng, Work};
 use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 
 mod commands;
@@ -277,6 +277,8 @@ impl Session {
         // The same line at the same moment gets the same IDs in every replay.
         let mut rng = Rng::new(world.position() ^ world.now().nanos()).fork(line);
         random_values::draw(&mut invocation, &mut rng);
+        // Making the text is work even if the message is then refused, and never sent.
+        world.meter().add(Work { events: 0, bytes: invocation.random_bytes() });
         world_facts::add_client_state(world, console, &mut invocation);
         let path = if invocation.verb == Verb::ObjectPut { invocation.arg(1) } else { None };
         let file = path.or_else(|| invocation.text("config")).and_then(|path| self.file(path));

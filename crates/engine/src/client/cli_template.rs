@@ -44,16 +44,21 @@ pub fn random_bytes(text: &str) -> u64 {
     let calls = text
         .split("{{")
         .skip(1)
-        .filter_map(|call| call.split("}}").next()?.trim().strip_prefix("Random"));
+        .filter_map(|call| without_dots(call.split("}}").next()?).strip_prefix("Random"));
     let longest =
         |lengths: &str| lengths.split_whitespace().filter_map(|it| it.parse::<u32>().ok()).max();
     calls.filter_map(longest).map(u64::from).sum()
 }
 
+/// Returns a call without the spaces and dots that may come before its name, as in `{{ .Count }}`.
+fn without_dots(call: &str) -> &str {
+    call.trim().trim_start_matches('.').trim_start()
+}
+
 fn evaluate(call: &str, values: &FunctionValues<'_>, rng: &mut Rng) -> Option<String> {
     const SECOND: u64 = 1_000_000_000;
     let now = values.now;
-    let words: Vec<&str> = call.trim().trim_start_matches('.').split_whitespace().collect();
+    let words: Vec<&str> = without_dots(call).split_whitespace().collect();
     Some(match words[..] {
         ["Count" | "Cnt"] => values.count.to_owned(),
         ["ID" | "UUID"] => nuid(rng) + values.id_suffix,
@@ -105,6 +110,7 @@ mod tests {
         let mut length = |text: &str| fill(text, &FunctionValues::default(), &mut rng).len();
         let lengths: BTreeSet<usize> = (0..40).map(|_| length("{{ Random 5 3 }}")).collect();
         assert_eq!(lengths, BTreeSet::from([3, 4, 5]));
+        assert_eq!(random_bytes("{{ . Random 7 7}}"), length("{{ . Random 7 7}}") as u64);
         assert!(length(&"{{Random 4000000000 4000000000}}".repeat(9)) < 2 * MAX_TEXT_LEN);
     }
 }
