@@ -100,6 +100,14 @@ links! {
     a_stream_with_many_subjects:
         [vec![stream("S", json!({ "subjects": many(20_000, |n| format!("s.{n}")) }))]];
     many_apps: [many(5_000, |n| app(&format!("app-{n}"))), order()];
+    a_publisher_with_a_long_text: [vec![json!({
+        "input": "set_behaviour", "client": "checkout",
+        "behaviour": { "does": "publisher", "running": false, "text": "x".repeat(880_000) },
+    })]];
+    publish_buttons_with_long_texts: [[64 << 10, 880_000].map(|bytes| json!({
+        "input": "add_client", "name": format!("a{bytes}"), "cluster": "us-east",
+        "publishes": ["orders.new", "x".repeat(bytes)],
+    })).to_vec()];
     a_long_reply: [
         vec![call(json!({ "call": "reply", "subject": "ask" }))],
         vec![call(json!({

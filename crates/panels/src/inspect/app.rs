@@ -30,6 +30,10 @@ use super::parts::{
     process_fact, row, server_fact, stat, state_badge, table,
 };
 
+/// The highest number of characters of a setting: enough for any list of subjects. Only the text of a
+/// publisher can be longer.
+const MAX_SETTING_CHARS: usize = 70_000;
+
 pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let world = names.world();
     if names.is_server(process) || world.is_removed(process) || world.name(process).is_empty() {
@@ -222,7 +226,10 @@ fn bucket_as_seen(
 fn settings(name: &str, client: &Client) -> Option<SettingsPanel> {
     let behaviour = client.app()?.behaviour();
     let row = |setting: AppSetting| {
-        Some(SettingRow { setting, value: behaviour.get(setting.name).ok()? })
+        Some(SettingRow {
+            setting,
+            value: short(&behaviour.get(setting.name).ok()?, MAX_SETTING_CHARS),
+        })
     };
     let settings = behaviour.settings().into_iter().filter(|setting| setting.name != "running");
     Some(SettingsPanel {

@@ -24,6 +24,8 @@ pub use id::{ClusterId, JetStreamId};
 
 /// The maximum number of servers in a cluster.
 pub const MAX_SERVERS: usize = 5;
+/// The most bytes that an app's *Publish* button sends. Its menu and its inspector hold a copy of them.
+const MAX_BUTTON_TEXT_BYTES: usize = 64 << 10;
 /// The maximum number of clusters in a topology.
 pub const MAX_CLUSTERS: usize = 8;
 /// The maximum length of the name of a cluster, server or client, in bytes.
@@ -368,8 +370,14 @@ impl Topology {
     /// # Errors
     /// The reason why it is not possible.
     fn validate_client(&self, client: &ClientSpec) -> Result<(), TopologyError> {
-        if let Some((subject, _)) = &client.publishes {
+        if let Some((subject, text)) = &client.publishes {
             check_subject("a subject", subject)?;
+            check_count(
+                "the text of a Publish button",
+                text.len(),
+                MAX_BUTTON_TEXT_BYTES,
+                "bytes",
+            )?;
         }
         let unknown = |what, name: &str| TopologyError::Unknown {
             client: client.name.clone(),
