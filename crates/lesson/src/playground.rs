@@ -167,52 +167,43 @@ impl Lesson {
     }
 }
 
-/// Returns the controls that name something which is missing in a world, or whose first command cannot run
-/// there.
-pub(crate) fn broken_controls(controls: &Controls, world: &World) -> Vec<Diagnostic> {
+/// Returns the errors of the control with this index: it names something that is missing in a world, or its
+/// first command cannot run there.
+pub(crate) fn control_errors(controls: &Controls, index: usize, world: &World) -> Vec<Diagnostic> {
     let mut errors = Vec::new();
-    for (index, control) in controls.all.iter().enumerate() {
-        // It may be about something that exists only later.
-        if !control.applies_in(world, &Context::now(world)) {
-            continue;
-        }
-        if let ControlKind::Show(names) = &control.kind {
-            errors.extend(names.missing_in(&[world]));
-        }
-        let queries: Vec<&Query> = match &control.kind {
-            ControlKind::Switch(switch) => {
-                switch.on_when.iter().flat_map(Condition::queries).collect()
-            }
-            _ => control.query.iter().collect(),
-        };
-        if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
-            errors.push(Diagnostic::new(control.line, why));
-        } else if let Some(Err(refusal)) = first_press(controls, index, world)
-            && refusal.control == Some(index)
-        {
-            errors.push(Diagnostic::new(
-                control.line,
-                format!("this control fails: {}", refusal.why),
-            ));
-        }
+    let Some(control) = controls.all.get(index) else { return errors };
+    // It may be about something that exists only later.
+    if !control.applies_in(world, &Context::now(world)) {
+        return errors;
+    }
+    if let ControlKind::Show(names) = &control.kind {
+        errors.extend(names.missing_in(&[world]));
+    }
+    let queries: Vec<&Query> = match &control.kind {
+        ControlKind::Switch(switch) => switch.on_when.iter().flat_map(Condition::queries).collect(),
+        _ => control.query.iter().collect(),
+    };
+    if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
+        errors.push(Diagnostic::new(control.line, why));
+    } else if let Some(Err(refusal)) = first_press(controls, index, world)
+        && refusal.control == Some(index)
+    {
+        errors.push(Diagnostic::new(control.line, format!("this control fails: {}", refusal.why)));
     }
     errors
 }
 
-/// Returns the controls whose commands get an error if they are used first. An author may want that.
-pub(crate) fn failing_controls(controls: &Controls, start: &World) -> Vec<Diagnostic> {
-    let failing = controls.all.iter().enumerate().filter_map(|(index, control)| {
-        let press = first_press(controls, index, start)?.ok()?;
-        let why = run_briefly(press, start.clone()).err()?.why;
-        Some(Diagnostic::new(
-            control.line,
-            format!(
-                "in the initial state, this control gets an \
-            error: {why}"
-            ),
-        ))
-    });
-    failing.collect()
+/// Returns the error that the commands of the control with this index get if it is used first. An author may
+/// want that.
+pub(crate) fn control_failure(
+    controls: &Controls,
+    index: usize,
+    start: &World,
+) -> Option<Diagnostic> {
+    let press = first_press(controls, index, start)?.ok()?;
+    let why = run_briefly(press, start.clone()).err()?.why;
+    let what = format!("in the initial state, this control gets an error: {why}");
+    Some(Diagnostic::new(controls.all.get(index)?.line, what))
 }
 
 /// Prepares a use of a control with the values that it has at first. Returns none if it needs a file, or

@@ -11,7 +11,7 @@ use windtunnel_engine::kernel::{ProcState, Span, Time};
 use windtunnel_engine::world::{Input, Role, World};
 
 use crate::condition::{Condition, Context, Query};
-use crate::controls::ControlAction;
+use crate::controls::{ControlAction, FillBudget};
 use crate::model::{ActionKind, LessonAction};
 
 /// The longest waits of a script. Each counts from the moment at which its wait begins.
@@ -190,7 +190,7 @@ impl Script {
             ActionKind::Fill(command) => {
                 let is_background =
                     matches!(*command, ControlAction::Command { is_background: true, .. });
-                for line in command.filled(world)?.into_iter().rev() {
+                for line in command.filled(world, &mut FillBudget::new(world))?.into_iter().rev() {
                     let kind = ActionKind::Type { line, is_background };
                     self.actions.push_front(LessonAction { line: self.line, kind });
                 }

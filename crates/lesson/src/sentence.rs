@@ -1,5 +1,7 @@
 //! An author's sentence with placeholders: a caption, or the verdict of a test.
 
+use std::collections::BTreeSet;
+
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::{Count, TrackedMessage};
@@ -60,19 +62,16 @@ fn shortened(text: &str) -> String {
 /// Names the messages that have entered a count since the context began: "order 1 and order 3".
 pub(crate) fn names(count: Count, world: &World, context: &Context) -> String {
     let results = world.results();
-    let earlier = context.before.results();
+    let earlier: BTreeSet<_> =
+        context.before.results().entries(count).map(|it| it.message.published).collect();
     let is_new = |message: &&TrackedMessage| {
-        earlier.entries(count).all(|old| old.message.published != message.published)
+        !earlier.contains(&message.published)
             || message.published.position > context.before.position()
     };
-    let mut messages: Vec<_> = results.entries(count).map(|it| it.message).filter(is_new).collect();
-    messages.reverse();
-    let mut names: Vec<String> = Vec::new();
-    for name in messages.into_iter().map(name) {
-        if !names.contains(&name) {
-            names.push(name);
-        }
-    }
+    let messages: Vec<_> = results.entries(count).map(|it| it.message).filter(is_new).collect();
+    let mut seen = BTreeSet::new();
+    let mut names: Vec<String> = messages.into_iter().rev().map(name).collect();
+    names.retain(|name| seen.insert(name.clone()));
     if names.len() > MAX_NAMED_MESSAGES {
         let more = names.split_off(MAX_NAMED_MESSAGES - 1).len();
         names.push(format!("{more} more"));

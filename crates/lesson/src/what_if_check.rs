@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{Meter, Time};
+use windtunnel_engine::kernel::{Meter, Time, Work};
 use windtunnel_engine::world::{Workers, World};
 use windtunnel_what_if::{Change, RecordedRun, Remark, RemarkKind, Repeat, Repeated, Script};
 
 use crate::autoplay::Autoplay;
 use crate::check::CheckedLine;
-use crate::condition::{Condition, Context};
+use crate::condition::{Condition, Context, Extent, MAX_COST_AT_ONCE};
 use crate::error::{AtLine, Diagnostic};
 use crate::prose;
 use crate::what_if::PreparedWhatIf;
@@ -40,10 +40,17 @@ impl PreparedWhatIf {
         Ok(Original { change: change.at_line(self.line)?, run, end: moment.now() })
     }
 
-    /// Returns the result of each of its conditions, and of its expectation about the actions.
-    pub fn judge(&self, original: &Script, changed: &Repeated) -> Vec<CheckedLine> {
-        let mut outcomes = judge_conditions(&self.original, &original.start, &original.world);
-        outcomes.extend(judge_conditions(&self.when, &changed.start, &changed.world));
+    /// Returns the result of each of its conditions, and of its expectation about the actions. Pauses by
+    /// `meter`.
+    pub async fn judge(
+        &self,
+        original: &Script,
+        changed: &Repeated,
+        meter: &Meter,
+    ) -> Vec<CheckedLine> {
+        let mut outcomes =
+            judge_conditions(&self.original, &original.start, &original.world, meter).await;
+        outcomes.extend(judge_conditions(&self.when, &changed.start, &changed.world, meter).await);
         let missing =
             self.streams.iter().flat_map(|it| it.missing_in(&[&original.world, &changed.world]));
         outcomes.extend(missing.map(|Diagnostic { line, what }| CheckedLine {
@@ -83,7 +90,7 @@ impl PreparedWhatIf {
             repeat.check_memory().at_line(self.line)?;
             meter.pause().await;
         }
-        Ok(self.judge(&script, &repeat.finish()))
+        Ok(self.judge(&script, &repeat.finish(), meter).await)
     }
 }
 
@@ -102,19 +109,34 @@ pub async fn check(talk: &Autoplay, meter: &Meter) -> Vec<CheckedLine> {
     outcomes
 }
 
-fn judge_conditions(conditions: &[Condition], start: &World, end: &World) -> Vec<CheckedLine> {
+async fn judge_conditions(
+    conditions: &[Condition],
+    start: &World,
+    end: &World,
+    meter: &Meter,
+) -> Vec<CheckedLine> {
     let context = Context::now(start);
-    let judge = |condition: &Condition| {
+    let extent = Extent::measure(end, start);
+    let mut outcomes = Vec::new();
+    for condition in conditions {
+        let Condition { line, text, .. } = condition;
+        let cost = condition.cost(extent);
+        if cost > MAX_COST_AT_ONCE {
+            let what = "this condition takes too long to check; shorten it, or use fewer * or fewer messages";
+            outcomes.push(CheckedLine { line: *line, is_ok: false, what: what.to_owned() });
+            continue;
+        }
+        meter.pause().await;
+        meter.add(Work { events: cost * Work::SLICE.events / MAX_COST_AT_ONCE, bytes: 0 });
         let is_ok = condition.holds(end, &context);
         let what = if is_ok {
-            condition.text.clone()
+            text.clone()
         } else {
-            let values = condition.describe_values(end, &context);
-            format!("{:?} does not hold: {values}", condition.text)
+            format!("{text:?} does not hold: {}", condition.describe_values(end, &context))
         };
-        CheckedLine { line: condition.line, is_ok, what }
-    };
-    conditions.iter().map(judge).collect()
+        outcomes.push(CheckedLine { line: *line, is_ok, what });
+    }
+    outcomes
 }
 
 /// Returns why an action no longer applies, for the author.

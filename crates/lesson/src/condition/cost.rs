@@ -5,6 +5,9 @@ use windtunnel_engine::world::World;
 
 use super::{Condition, MessagePosition, Query, Selector};
 
+/// The most that conditions may cost where their evaluation cannot pause: about as much as a slice.
+pub(crate) const MAX_COST_AT_ONCE: u64 = 3_000_000;
+
 /// The cost of finding a thing, for each stream and consumer of the world.
 const LOOKUP_COST_PER_ASSET: u64 = 30;
 /// The number of bytes of a payload that cost one unit.
@@ -51,6 +54,7 @@ impl Extent {
             _ if query.is_single() => 1,
             Query::Of(Selector::Message(.., MessagePosition::Any), _)
             | Query::Of(Selector::Key(..) | Selector::Object(..), _) => self.messages + 1,
+            Query::Of(Selector::App(_) | Selector::Server(..), _) => self.processes,
             _ => self.assets + self.processes,
         }
     }

@@ -25,7 +25,7 @@ use windtunnel_engine::world::{AmbiguousName, World};
 pub(crate) use attributes::Meaning;
 pub use attributes::{Attribute, Property};
 pub use context::{Context, CountedEvents, ViewedItem};
-pub(super) use cost::Extent;
+pub(super) use cost::{Extent, MAX_COST_AT_ONCE};
 pub use events::EVENTS;
 pub use facts::facts;
 pub use names::QueryName;
@@ -126,21 +126,22 @@ impl Condition {
         if let Err(why) = self.check_names(world) {
             return why.to_string();
         }
-        let tests: Vec<ConditionTest> = match self.candidates(world) {
-            None => self.tests.clone(),
-            Some(things) => things
-                .iter()
-                .flat_map(|thing| self.tests.iter().map(|test| test.for_thing(thing)))
-                .collect(),
-        };
-        if tests.is_empty() {
+        let things = self.candidates(world);
+        let count = self.tests.len() * things.as_ref().map_or(1, Vec::len);
+        if count == 0 {
             return "there is none".to_owned();
         }
-        let named = tests.iter().take(MAX_DESCRIBED_VALUES);
-        let mut descriptions: Vec<String> =
-            named.map(|test| test.describe_values(world, context)).collect();
-        if tests.len() > MAX_DESCRIBED_VALUES {
-            descriptions.push(format!("and {} more", tests.len() - MAX_DESCRIBED_VALUES));
+        let describe = |test: &ConditionTest| test.describe_values(world, context);
+        let mut descriptions: Vec<String> = match things {
+            None => self.tests.iter().take(MAX_DESCRIBED_VALUES).map(describe).collect(),
+            Some(things) => things
+                .iter()
+                .flat_map(|thing| self.tests.iter().map(|test| describe(&test.for_thing(thing))))
+                .take(MAX_DESCRIBED_VALUES)
+                .collect(),
+        };
+        if count > MAX_DESCRIBED_VALUES {
+            descriptions.push(format!("and {} more", count - MAX_DESCRIBED_VALUES));
         }
         descriptions.join(", ")
     }

@@ -3,6 +3,7 @@
 use windtunnel_console::form::Template;
 use windtunnel_engine::world::World;
 
+use super::{FillBudget, FillError};
 use crate::condition::{Condition, ConditionValue, Context, Query};
 
 /// A line `do:`, `on:` or `off:`.
@@ -60,14 +61,23 @@ impl ControlAction {
     }
 
     /// Returns the lines that it stands for in a world, if it belongs to no control.
-    pub(crate) fn filled(&self, world: &World) -> Result<Vec<String>, String> {
+    pub(crate) fn filled(
+        &self,
+        world: &World,
+        budget: &mut FillBudget,
+    ) -> Result<Vec<String>, String> {
         let Self::Command { template, arguments, line, .. } = self else { return Ok(Vec::new()) };
+        let texts =
+            arguments.iter().map(|it| budget.texts(it, world, |name| format!("{{{name}}}")));
         let texts: Vec<Vec<String>> =
-            arguments.iter().map(|it| it.texts(world, |name| format!("{{{name}}}"))).collect();
+            texts.collect::<Result<_, _>>().map_err(|why| why.to_string())?;
         if texts.iter().any(Vec::is_empty) {
             return Err(format!("a query on line {line} finds nothing"));
         }
-        repetitions(&texts).map(|values| template.fill(&values).map_err(|bad| bad.why)).collect()
+        budget.lines(template, &texts).map_err(|error| match error {
+            FillError::Overrun(why) => why.to_string(),
+            FillError::Value(bad) => bad.why,
+        })
     }
 
     /// Returns its command; none for a wait.
@@ -126,7 +136,7 @@ impl Argument {
     }
 
     /// Returns its texts in this world, given the value for each name; none if the world has no such thing.
-    pub(crate) fn texts(&self, world: &World, value: impl Fn(&str) -> String) -> Vec<String> {
+    pub(super) fn texts(&self, world: &World, value: impl Fn(&str) -> String) -> Vec<String> {
         let context = Context::now(world);
         match self {
             Self::Value(name) => vec![value(name)],
@@ -143,13 +153,6 @@ impl Argument {
             Self::Each(condition) => condition.matches(world, &context),
         }
     }
-}
-
-/// Returns the values for each run of a command, given at least one text for each argument. Only an argument
-/// with `each` has several; the command runs once for each of them.
-pub(crate) fn repetitions(texts: &[Vec<String>]) -> impl Iterator<Item = Vec<String>> {
-    let count = texts.iter().map(Vec::len).max().unwrap_or(1);
-    (0..count).map(|run| texts.iter().map(|choices| choices[run % choices.len()].clone()).collect())
 }
 
 /// Returns the name in a word such as `{key}`.

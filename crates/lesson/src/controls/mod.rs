@@ -5,6 +5,7 @@
 
 mod command;
 mod figure;
+mod fill_budget;
 mod slider;
 #[cfg(test)]
 mod tests;
@@ -16,8 +17,8 @@ use windtunnel_engine::world::World;
 use crate::condition::{Condition, ConditionValue, Context, Query};
 use crate::shown::ShownNames;
 
-pub(crate) use command::repetitions;
 pub use command::{Argument, ControlAction};
+pub(crate) use fill_budget::{FillBudget, FillError, Overrun};
 pub use slider::{SliderStep, Steps};
 
 /// The values that the user has entered, by the names of their controls.

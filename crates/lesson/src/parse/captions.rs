@@ -63,8 +63,12 @@ fn check(caption: &AuthorCaption) -> ParseResult<()> {
     if chars > MAX_CHARS {
         bail!(line, "this caption has {chars} characters, and there is room for {MAX_CHARS}");
     }
-    if caption.queries().count() > MAX_QUERIES {
-        bail!(line, "the limit is {MAX_QUERIES} queries per caption");
+    let lists = caption.sentence.iter().filter(|phrase| matches!(phrase, Phrase::Messages(_)));
+    if caption.queries().count() + lists.count() > MAX_QUERIES {
+        bail!(
+            line,
+            "the limit is {MAX_QUERIES} queries per caption, in its braces and its when: lines"
+        );
     }
     for query in caption.queries() {
         match query {
@@ -87,6 +91,7 @@ mod tests {
         let long = format!("caption: {}", "é".repeat(MAX_CHARS + 1));
         let many = "caption: A|when: elapsed|".repeat(MAX_CAPTIONS + 1);
         let slow = format!("caption: A{}", "|when: elapsed".repeat(MAX_QUERIES + 1));
+        let lists = format!("caption: {}", "{which published}".repeat(MAX_QUERIES + 1));
         for (text, line, what) in [
             ("when: elapsed", 1, "below a line caption"),
             ("The stream is full.", 1, "write caption: SENTENCE"),
@@ -100,6 +105,7 @@ mod tests {
             (&long, 1, "room for 150"),
             (&many, 41, "20 captions"),
             (&slow, 1, "8 queries"),
+            (&lists, 1, "8 queries"),
         ] {
             let lines: Vec<Line<'_>> = (1..).zip(text.split_terminator('|')).collect();
             let error = read(&lines).unwrap_err();

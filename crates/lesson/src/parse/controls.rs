@@ -3,8 +3,8 @@
 
 use windtunnel_console as console;
 
-use super::Line;
 use super::choices::{self, Variant};
+use super::{Line, control_limits};
 use crate::condition::{Condition, Query};
 use crate::controls::{Control, ControlAction, ControlKind, Controls, Requirement, Steps, Switch};
 use crate::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
@@ -146,6 +146,7 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
             control.is_main = true;
         }
     }
+    control_limits::check(&controls)?;
     check_names(&controls)?;
     for control in &controls.all {
         check_choices(control, &controls)?;

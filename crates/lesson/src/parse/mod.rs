@@ -6,6 +6,7 @@ mod block;
 mod captions;
 mod chart;
 mod choices;
+mod control_limits;
 mod controls;
 mod exercise;
 mod front_matter;
@@ -34,7 +35,7 @@ impl Lesson {
     /// Parses a lesson. `file` is only for error messages.
     ///
     /// # Errors
-    /// The first error of the front matter, and of each paragraph and block.
+    /// That the text or a line is too long, or else the first error of the front matter, and of each paragraph and block.
     pub fn parse(file: &str, text: &str) -> Result<Self, LessonError> {
         read(file, text).map_err(|mut errors| {
             errors.truncate(MAX_ERRORS);
@@ -44,6 +45,8 @@ impl Lesson {
 }
 
 fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
+    // Parsing cannot pause.
+    crate::third_party::check_text(text).map_err(|why| vec![why])?;
     let lines = (1..).zip(text.lines().map(str::trim_end));
     // An empty first line keeps Jekyll from removing the front matter.
     let lines: Vec<Line<'_>> = lines.skip_while(|(_, line)| line.is_empty()).collect();

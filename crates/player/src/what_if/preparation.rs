@@ -77,7 +77,7 @@ impl Preparation {
                 let mut pair =
                     Box::pin(Pair::new(source, &wanted, &script, &repeated, meter)).await?;
                 if let Some(Question { what_if: prepared, .. }) = &prepared {
-                    pair.moment = Some(Moment::new(prepared, &script, &repeated));
+                    pair.moment = Some(Moment::new(prepared, &script, &repeated, meter).await);
                     pair.model.last_step = Some(format!(
                         "Both runs leave the talk {}, and then settle.",
                         prepared.moment

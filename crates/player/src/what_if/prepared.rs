@@ -1,7 +1,7 @@
 //! A what-if that a talk has prepared: first its question alone, then both runs at its moment with the
 //! answer. The runs are computed while the room guesses.
 
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{Meter, Time};
 use windtunnel_engine::world::World;
 use windtunnel_lesson::what_if::PreparedWhatIf;
 use windtunnel_model::LayoutHints;
@@ -57,8 +57,13 @@ pub(super) struct Moment {
 }
 
 impl Moment {
-    pub(super) fn new(what_if: &PreparedWhatIf, original: &Script, changed: &Repeated) -> Self {
-        let failed = what_if.judge(original, changed).into_iter().find(|it| !it.is_ok);
+    pub(super) async fn new(
+        what_if: &PreparedWhatIf,
+        original: &Script,
+        changed: &Repeated,
+        meter: &Meter,
+    ) -> Self {
+        let failed = what_if.judge(original, changed, meter).await.into_iter().find(|it| !it.is_ok);
         Self {
             worlds: [original.world.clone(), changed.world.clone()],
             mistake: failed.map(|it| format!("Line {}: {}", it.line, it.what)),

@@ -2,6 +2,9 @@
 //!
 //! Like a console session, a press sends nothing by itself. The caller polls it for inputs.
 
+mod offered;
+mod placeholders;
+
 use std::collections::BTreeSet;
 
 use windtunnel_console::Session;
@@ -11,14 +14,10 @@ use windtunnel_engine::world::{Growth, Input, World};
 use windtunnel_text::capitalized;
 
 use crate::condition::{Condition, ConditionTest, Context, EVENTS, Query};
-use crate::controls::{
-    Argument, Control, ControlAction, ControlKind, ControlState, Controls, Values, repetitions,
-};
+use crate::controls::{ControlAction, Controls, FillBudget, Values};
 use crate::model::{ActionKind, LessonAction};
 use crate::script::{Script, ScriptError, Timeouts, error_of};
-
-/// The most characters of a value.
-const MAX_VALUE_CHARS: usize = 255;
+use placeholders::Placeholders;
 
 /// The most commands and waits of one press. Those that need no answer all run at once.
 const MAX_ACTIONS: usize = 100;
@@ -83,9 +82,10 @@ impl Controls {
         let actions = control.next_actions(world, &context);
         let placeholders =
             Placeholders { controls: self, index, control, values, world, context: &context };
+        let mut budget = FillBudget::new(world);
         let mut filled = Vec::new();
         for action in actions {
-            filled.extend(placeholders.fill(action)?);
+            filled.extend(placeholders.fill(action, &mut budget)?);
             if filled.len() > MAX_ACTIONS {
                 return Err(PressError::new(
                     Some(index),
@@ -103,50 +103,6 @@ impl Controls {
         trial.map_err(|refusal| PressError { is_answer: false, ..refusal })?;
         Ok(press)
     }
-
-    /// Returns the first inputs of every command that the controls can run in a world.
-    pub(crate) fn offered_inputs(&self, world: &World) -> Vec<Input> {
-        self.first_inputs(&(0..self.all.len()).collect(), world)
-    }
-
-    /// Returns the first inputs of every command that the controls of a figure can run in a world.
-    pub fn main_inputs(&self, world: &World) -> Vec<Input> {
-        self.first_inputs(&self.in_figure(), world)
-    }
-
-    fn first_inputs(&self, indices: &BTreeSet<usize>, world: &World) -> Vec<Input> {
-        // A slider that only holds a value may choose the app or the link that a command changes.
-        let mut choices = vec![Values::new()];
-        for control in self.all.iter().filter(|control| control.query.is_none()) {
-            if let ControlKind::Slider(steps) = &control.kind
-                && !steps.has_quantities()
-            {
-                let values =
-                    steps.all().iter().map(|step| (control.name.clone(), step.value.clone()));
-                choices.extend(values.map(|entry| Values::from([entry])));
-            }
-        }
-        let context = &Context::now(world);
-        let mut lines = BTreeSet::new();
-        for values in choices.iter().take(MAX_ACTIONS) {
-            for &index in indices {
-                let control = &self.all[index];
-                let placeholders =
-                    Placeholders { controls: self, index, control, values, world, context };
-                for action in control.all_actions().flat_map(|it| placeholders.fill(it)).flatten() {
-                    match action.kind {
-                        ActionKind::Type { line, .. } => _ = lines.insert(line),
-                        ActionKind::Fill(later) => {
-                            lines.extend(later.filled(world).into_iter().flatten())
-                        }
-                        _ => {}
-                    }
-                }
-            }
-        }
-        let submissions = lines.iter().flat_map(|line| Session::new("cli").submit(line, world));
-        submissions.flat_map(|submission| submission.inputs).collect()
-    }
 }
 
 /// Returns the apps that run the commands among these actions.
@@ -155,127 +111,6 @@ fn apps_of<'a>(
     console: &'a Session,
 ) -> impl Iterator<Item = &'a str> {
     actions.iter().filter_map(|action| action.template()?.app(console.client()))
-}
-
-/// The context from which the arguments of a press get their values.
-struct Placeholders<'a> {
-    controls: &'a Controls,
-    index: usize,
-    control: &'a Control,
-    values: &'a Values,
-    world: &'a World,
-    context: &'a Context,
-}
-
-impl Placeholders<'_> {
-    /// Returns the new value of the pressed control, or the words on it if it has no value.
-    fn describe_change(&self) -> String {
-        let Control { kind, name, label, .. } = self.control;
-        let value = match kind {
-            ControlKind::Slider(steps) => steps.label(&self.value(name)),
-            ControlKind::Field => self.value(name),
-            ControlKind::Switch(switch) => {
-                return match (&switch.label_when_on, switch.is_on(self.world, self.context)) {
-                    (Some(other_label), true) => other_label.clone(),
-                    (Some(_), false) => label.clone(),
-                    (None, true) => format!("{label}: off"),
-                    (None, false) => format!("{label}: on"),
-                };
-            }
-            _ => return label.clone(),
-        };
-        // A value alone would not say which control it belongs to.
-        let setters = self.controls.all.iter().filter(|it| it.sets_value());
-        if setters.count() > 1 { format!("{label}: {value}") } else { value }
-    }
-
-    /// Returns the actions that result from one with placeholders.
-    fn fill(&self, action: &ControlAction) -> Result<Vec<LessonAction>, PressError> {
-        let located = |kind| LessonAction { line: self.control.line, kind };
-        let (template, arguments, is_background) = match action {
-            ControlAction::Until(condition) => {
-                return Ok(vec![located(ActionKind::Await(condition.clone()))]);
-            }
-            ControlAction::Command { template, arguments, is_background, only_for, .. } => {
-                if !only_for.is_empty() && !only_for.contains(&self.value(&self.control.name)) {
-                    return Ok(Vec::new());
-                }
-                (template, arguments, *is_background)
-            }
-        };
-        if arguments.iter().any(Argument::awaits_reply) {
-            return Ok(vec![located(ActionKind::Fill(Box::new(self.fill_values(action)?)))]);
-        }
-        let texts: Vec<Vec<String>> =
-            arguments.iter().map(|argument| self.texts(argument)).collect::<Result<_, _>>()?;
-        let command = |values: Vec<String>| {
-            let line = template.fill(&values).map_err(|bad| {
-                let names = arguments.get(bad.placeholder).map(Argument::names).unwrap_or_default();
-                PressError::new(Some(self.control_index(names.first().copied())), &bad.why)
-            })?;
-            Ok(located(ActionKind::Type { line, is_background }))
-        };
-        repetitions(&texts).map(command).collect()
-    }
-
-    /// Returns a command with the values of controls filled in. Its queries are answered when it is due.
-    fn fill_values(&self, action: &ControlAction) -> Result<ControlAction, PressError> {
-        let mut action = action.clone();
-        if let ControlAction::Command { arguments, .. } = &mut action {
-            for argument in arguments.iter_mut().filter(|it| !it.names().is_empty()) {
-                *argument = Argument::Filled(self.texts(argument)?.concat());
-            }
-        }
-        Ok(action)
-    }
-
-    /// Returns the texts of an argument; at least one.
-    fn texts(&self, argument: &Argument) -> Result<Vec<String>, PressError> {
-        for name in argument.names() {
-            let value = self.value(name);
-            if value.chars().count() > MAX_VALUE_CHARS || value.contains(char::is_control) {
-                let why = format!("enter one line of at most {MAX_VALUE_CHARS} characters");
-                return Err(PressError::new(Some(self.control_index(Some(name))), &why));
-            }
-        }
-        let texts = argument.texts(self.world, |name| self.value(name));
-        if texts.is_empty() {
-            let default_reason = "there is nothing that this control can act on at the moment";
-            return Err(PressError::new(
-                Some(self.index),
-                self.control.otherwise.as_deref().unwrap_or(default_reason),
-            ));
-        }
-        Ok(texts)
-    }
-
-    /// Returns the value of the control with this name.
-    fn value(&self, name: &str) -> String {
-        if let Some(entered) = self.values.get(name) {
-            return entered.clone();
-        }
-        let Some(control) = self.controls.all.get(self.control_index(Some(name))) else {
-            return String::new();
-        };
-        match control.state(self.world, self.context) {
-            // A setting without a limit has no value, and only the slider knows how commands write that.
-            ControlState::Value(value) => match &control.kind {
-                ControlKind::Slider(steps) if value.is_empty() => {
-                    let step = steps.position(&value).and_then(|at| steps.all().get(at));
-                    step.map_or(value, |step| step.value.clone())
-                }
-                _ => value,
-            },
-            ControlState::Hidden | ControlState::Local | ControlState::Switch(_) => {
-                control.start.clone()
-            }
-        }
-    }
-
-    /// Returns the index of the control with this name, or else of the pressed control.
-    fn control_index(&self, name: Option<&str>) -> usize {
-        name.and_then(|name| self.controls.named(name)).unwrap_or(self.index)
-    }
 }
 
 impl Press {
