@@ -13,6 +13,7 @@ use crate::browser::dom::focus_first;
 use crate::browser::focus;
 use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
+use crate::state::loader::Loader;
 use crate::state::viewport::presentation_zoom;
 use crate::widgets::translation::{phrase, replaced};
 
@@ -20,6 +21,7 @@ use crate::widgets::translation::{phrase, replaced};
 #[component]
 pub(crate) fn PreparedSlide() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let loader = expect_context::<Loader>();
     let slide = Memo::new(move |_| player.what_if.read().slide.clone());
     // The talk is not on the stage while its answer is shown.
     let talk_lang = player.lesson_lang();
@@ -45,9 +47,10 @@ pub(crate) fn PreparedSlide() -> impl IntoView {
     replaced(move || {
         let slide = slide.get()?;
         let question = view! { <h2 tabindex="-1" lang=lang>{styled_words(slide.question)}</h2> };
+        let mark = loader.has_file_from_link().then(third_party_mark).into_any();
         Some(match slide.answer {
-            Some(answer) => answer_slide(player, question.into_any(), answer, lang),
-            None => question_slide(player, question.into_any(), slide.is_waiting),
+            Some(answer) => answer_slide(player, question.into_any(), answer, lang, mark),
+            None => question_slide(player, question.into_any(), slide.is_waiting, mark),
         })
     })
 }
@@ -55,7 +58,12 @@ pub(crate) fn PreparedSlide() -> impl IntoView {
 /// The sentence in the place of an answer whose conditions do not hold.
 const NOT_TRUE: &str = "The file’s answer is not true of these runs.";
 
-fn question_slide(player: PlayerHandle, question: AnyView, is_waiting: bool) -> AnyView {
+fn question_slide(
+    player: PlayerHandle,
+    question: AnyView,
+    is_waiting: bool,
+    mark: AnyView,
+) -> AnyView {
     let percent = move || player.what_if.read().progress.as_ref().map(|it| it.percent);
     let show_answer = move |_| _ = player.command_what_if(WhatIf::show_answer);
     view! {
@@ -63,6 +71,7 @@ fn question_slide(player: PlayerHandle, question: AnyView, is_waiting: bool) -> 
             {question}
             <footer>
                 {back_button(player, "btn")}
+                {mark}
                 <progress max="100" value=percent hidden=!is_waiting aria-label="Repeating the run"></progress>
                 <button type="button" class="btn pri" title="Page down" on:click=show_answer>"Show the answer"</button>
             </footer>
@@ -76,6 +85,7 @@ fn answer_slide(
     question: AnyView,
     answer: AnswerModel,
     lang: Memo<Option<String>>,
+    mark: AnyView,
 ) -> AnyView {
     let AnswerModel { moment, labels, text } = answer;
     let rooms = [NodeRef::<Div>::new(), NodeRef::new()];
@@ -107,11 +117,17 @@ fn answer_slide(
             <footer>
                 <button type="button" class="btn" on:click=play>"Play this run"</button>
                 <button type="button" class="btn" on:click=show_numbers>"Numbers"</button>
+                {mark}
                 {back_button(player, "btn pri")}
             </footer>
         </main>
     }
     .into_any()
+}
+
+/// Draws the mark of a stranger's talk. The slide covers the one on the page.
+fn third_party_mark() -> impl IntoView {
+    view! { <p class="third-party"><b>"Third-party lesson"</b>", played by Windtunnel"</p> }
 }
 
 fn back_button(player: PlayerHandle, class: &'static str) -> impl IntoView {

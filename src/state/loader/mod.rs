@@ -128,6 +128,11 @@ impl Loader {
         self.shown_third_party().is_some_and(|lesson| lesson.supplier == Supplier::Link)
     }
 
+    /// Returns whether the file that is open has arrived in a link, even while a what-if has the stage.
+    pub(crate) fn has_file_from_link(self) -> bool {
+        self.third_party.with(|file| file.as_ref().is_some_and(|it| it.supplier == Supplier::Link))
+    }
+
     /// Returns whether the page shows our lesson or playground with this file.
     pub(crate) fn shows(self, file: &str) -> bool {
         self.file.read_value().as_deref() == Some(file)
