@@ -37,15 +37,15 @@ fn slow_device_ms() -> u64 {
 
 /// Opens a link, and looks at it. Returns its world, unless it is refused.
 pub(super) fn open(link: SavedRun) -> Option<World> {
-    let player = open_in_slices(link)?.player;
+    let player = open_source(SessionSource::Link(link))?.player;
     let world = player.world().clone();
     explore(player);
     Some(world)
 }
 
-/// Opens a link slice by slice, unless it is refused.
-pub(super) fn open_in_slices(link: SavedRun) -> Option<Opened> {
-    let mut opening = Opening::new(SessionSource::Link(link)).with_clock(slow_device_ms);
+/// Opens a link or a file slice by slice, unless it is refused.
+pub(super) fn open_source(source: SessionSource) -> Option<Opened> {
+    let mut opening = Opening::new(source).with_clock(slow_device_ms);
     loop {
         if let Some(opened) = bounded("a slice of the opening", || opening.run_slice()) {
             return opened.ok();
@@ -81,7 +81,7 @@ fn explore(mut player: Player) {
     }
 }
 
-fn view_after(player: &mut Player, command: PlayerCommand) -> ViewModel {
+pub(super) fn view_after(player: &mut Player, command: PlayerCommand) -> ViewModel {
     let what = format!("the view after {command:?}");
     bounded(&what, || {
         player.dispatch(command);
@@ -89,7 +89,7 @@ fn view_after(player: &mut Player, command: PlayerCommand) -> ViewModel {
     })
 }
 
-fn draw(model: &ViewModel) {
+pub(super) fn draw(model: &ViewModel) {
     for caption in model.details.iter().chain([&model.caption]) {
         let text = caption.text();
         assert!(text.len() <= MAX_CAPTION_BYTES, "a caption has {} bytes: {text:.80}", text.len());

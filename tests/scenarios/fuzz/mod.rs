@@ -1,6 +1,8 @@
 //! The fuzz targets: all code that reads input from outside.
 
 mod client;
+mod file;
+mod hostile_files;
 mod hostile_links;
 mod hostile_what_ifs;
 mod look;
@@ -19,12 +21,14 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World};
 use windtunnel_lesson::saved_run::{SavedRun, VERSION};
+use windtunnel_lesson::third_party::Audience;
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
 use windtunnel_samples::Language;
 use windtunnel_testing::fuzzer::FuzzTarget;
 use windtunnel_testing::worlds;
 
 use client::{RawClient, run_for};
+use file::{Figure, beginning_of, review};
 use look::{look, open};
 use what_if::Page;
 use work::bounded;
@@ -129,6 +133,18 @@ fn lesson() {
             return false;
         };
         bounded("the advice", || advice::for_text(&lesson));
+        if lesson.is_playground {
+            let playground = review(&text, Audience::Author).lesson.ok();
+            let Some(mut figure) = playground.and_then(Figure::open) else { return false };
+            figure.explore(input.len());
+            return true;
+        }
+        if !lesson.what_ifs.is_empty()
+            && let Ok(talk) = review(&text, Audience::Learner).lesson
+            && let Some(mut page) = Page::open_source(beginning_of(talk))
+        {
+            page.ask(input.len() % lesson.what_ifs.len(), MAX_WHAT_IF_SLICES);
+        }
         let Ok(mut autoplay) = Autoplay::new(&Arc::new(lesson)) else { return false };
         let initial = autoplay.history().cursor().clone();
         while autoplay.history().cursor().position() < initial.position() + MAX_PLAYED_STEPS

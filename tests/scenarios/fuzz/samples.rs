@@ -21,6 +21,7 @@ use windtunnel_testing::worlds;
 use windtunnel_what_if::CHANGES;
 
 use super::client::run_for;
+use super::hostile_files;
 
 /// The number of steps of a case in a sample.
 const STEPS_PER_SAMPLE: usize = 20;
@@ -93,9 +94,12 @@ pub(super) fn lines() -> Vec<Vec<u8>> {
     lines.chunks(4).map(|lines| lines.join("\n").into_bytes()).collect()
 }
 
+/// Returns files in the format of a lesson. A hostile one is picked four times as often as one of ours.
 pub(super) fn lessons() -> Vec<Vec<u8>> {
-    let files = [files_in("content/lessons", ".md"), files_in("content/talks", ".md")].concat();
-    files.into_iter().map(|file| fs::read(file).unwrap()).collect()
+    let folders = ["content/lessons", "content/talks", "content/figures", "content/playgrounds"];
+    let files = folders.into_iter().flat_map(|folder| files_in(folder, ".md"));
+    let hostile = hostile_files::samples().into_iter().flat_map(|text| vec![text.into_bytes(); 4]);
+    files.map(|file| fs::read(file).unwrap()).chain(hostile).collect()
 }
 
 /// Returns the contents of links: JSON.

@@ -2,11 +2,11 @@
 
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_model::LayoutHints;
-use windtunnel_player::what_if::{MenuRow, OnStage, WhatIf, WhatIfMenu};
-use windtunnel_player::{Opened, Player, PlayerCommand};
+use windtunnel_player::what_if::{AnswerModel, MenuRow, OnStage, WhatIf, WhatIfMenu};
+use windtunnel_player::{Opened, Player, PlayerCommand, SessionSource};
 use windtunnel_what_if::Change;
 
-use super::look::open_in_slices;
+use super::look::open_source;
 use super::work::bounded;
 
 /// The most targets of all rows of the menu. Each is an element of the page.
@@ -16,7 +16,7 @@ const MAX_LABEL_BYTES: usize = 2_000;
 /// The most bytes of a comparison's contents, as `Debug` writes them.
 const MAX_MODEL_BYTES: usize = 200_000;
 
-/// A page on which a link is open.
+/// A page on which a link or a talk is open.
 pub(super) struct Page {
     player: Player,
     what_if: WhatIf,
@@ -25,12 +25,26 @@ pub(super) struct Page {
 impl Page {
     /// Opens a link, and begins its what-if if it has one. Returns none if the link is refused.
     pub(super) fn open(link: &SavedRun) -> Option<Self> {
-        let Opened { mut player, .. } = open_in_slices(link.clone())?;
-        let hints = LayoutHints { width: 1_400.0, height: 700.0, ..LayoutHints::default() };
-        player.dispatch(PlayerCommand::SetHints(hints));
-        let mut page = Self { player, what_if: WhatIf::default() };
+        let mut page = Self::open_source(SessionSource::Link(link.clone()))?;
         page.call("the what-if of a link", |what_if, stage| what_if.open_link(stage, link));
         Some(page)
+    }
+
+    /// Opens a link or a talk, unless it is refused.
+    pub(super) fn open_source(source: SessionSource) -> Option<Self> {
+        let Opened { mut player, .. } = open_source(source)?;
+        let hints = LayoutHints { width: 1_400.0, height: 700.0, ..LayoutHints::default() };
+        player.dispatch(PlayerCommand::SetHints(hints));
+        Some(Self { player, what_if: WhatIf::default() })
+    }
+
+    /// Asks a prepared what-if, and works for at most this many slices. Returns the answer if it is ready.
+    pub(super) fn ask(&mut self, index: usize, max_slices: usize) -> Option<AnswerModel> {
+        self.call("asking a what-if", |what_if, stage| what_if.ask(stage, index));
+        self.call("asking for the answer", WhatIf::show_answer);
+        self.compare(max_slices);
+        bounded("the two pictures", || self.what_if.answer_pictures(&self.player, 600.0, 400.0));
+        self.what_if.model().slide?.answer
     }
 
     /// Opens the menu, and checks that the page can draw it.
