@@ -100,6 +100,8 @@ links! {
     a_stream_with_many_subjects:
         [vec![stream("S", json!({ "subjects": many(20_000, |n| format!("s.{n}")) }))]];
     many_apps: [many(5_000, |n| app(&format!("app-{n}"))), order()];
+    a_long_word_for_a_setting:
+        [vec![stream("S", json!({ "retention": "x".repeat(1_000_000) }))]];
     a_publisher_with_a_long_text: [vec![json!({
         "input": "set_behaviour", "client": "checkout",
         "behaviour": { "does": "publisher", "running": false, "text": "x".repeat(880_000) },

@@ -44,7 +44,8 @@ impl<M: Machine> Branch<M> {
         }
     }
 
-    /// Returns the furthest state reached. Its record of past events may have been dropped.
+    /// Returns the furthest state reached when the cursor last left it. Its record of past events may have
+    /// been dropped.
     pub fn head(&self) -> &M {
         &self.head
     }

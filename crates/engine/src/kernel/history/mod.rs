@@ -232,7 +232,6 @@ impl<M: Machine> History<M> {
         let branch = &mut self.branches[self.current.0];
         branch.inputs.push(logged);
         self.update_saved_states(effort);
-        self.save_head();
         self.current
     }
 

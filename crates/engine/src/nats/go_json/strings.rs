@@ -56,7 +56,16 @@ pub(super) fn names_field(key: &str, field: &str) -> bool {
 
 /// Returns a text as Go's `%q` prints it.
 pub(super) fn quote(text: &str) -> String {
-    format!("\"{}\"", text.chars().map(|c| escape_char(c, '"')).collect::<String>())
+    let mut quoted = String::from('"');
+    for c in text.chars() {
+        if is_printable(c) && !matches!(c, '"' | '\\') {
+            quoted.push(c);
+        } else {
+            quoted.push_str(&escape_char(c, '"'));
+        }
+    }
+    quoted.push('"');
+    quoted
 }
 
 /// Returns whether Go prints a character unescaped.
