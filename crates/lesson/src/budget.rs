@@ -59,12 +59,12 @@ impl Allowance {
     pub(super) const START: Self =
         Self { part: "the setup", work: Limits::LESSON_SETUP, reads: 10_000_000 };
     pub(super) const LESSON: Self =
-        Self { part: "the lesson", work: Limits::LESSON_STEPS, reads: 30_000_000 };
+        Self { part: "playing this file", work: Limits::LESSON_STEPS, reads: 30_000_000 };
     pub(super) const MISSES: Self =
         Self { part: "trying the misses", work: Limits::LESSON_MISSES, ..Self::LESSON };
     pub(super) const TEST: Self = Self { part: "the test", ..Self::LESSON };
     pub(super) const PAUSE: Self =
-        Self { part: "a pause after this step", work: Limits::LESSON_PAUSE, ..Self::START };
+        Self { part: "a pause after this part", work: Limits::LESSON_PAUSE, ..Self::START };
 }
 
 /// The most events in a lesson of this repository: far more than any of them needs.
@@ -204,7 +204,7 @@ impl Budget {
         let awaited = items.get(item).into_iter().flat_map(|item| item.part.awaited());
         self.reads += awaited.map(|condition| condition.cost(extent)).sum::<u64>();
         if self.exceeds_read_limit() {
-            return Err("the conditions of this step take too long to check; use fewer of them, \
+            return Err("the conditions here take too long to check; use fewer of them, \
                         fewer *, or fewer messages"
                 .to_owned());
         }
@@ -291,7 +291,7 @@ pub(super) fn check_output(session: &Session, world: &World) -> Result<(), Strin
         let lines = MAX_OUTPUT / LINE_COST;
         let kilobytes = MAX_OUTPUT / 1_000;
         return Err(format!(
-            "a lesson's commands can print at most {lines} lines, or {kilobytes} kB"
+            "a file's commands can print at most {lines} lines, or {kilobytes} kB"
         ));
     }
     Ok(())
@@ -299,7 +299,7 @@ pub(super) fn check_output(session: &Session, world: &World) -> Result<(), Strin
 
 fn check_at_most(limit: usize, what: &str, count: usize) -> Result<(), String> {
     if count > limit {
-        return Err(format!("a lesson can have at most {limit} {what}, not {count}"));
+        return Err(format!("a file can have at most {limit} {what}, not {count}"));
     }
     Ok(())
 }
