@@ -5,7 +5,9 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 
+use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
+use crate::widgets::popover;
 use crate::widgets::translation::phrase;
 
 /// Enters or leaves the mode. If the address or a reload began the mode, the first call only requests full
@@ -32,6 +34,19 @@ pub(crate) fn set_presenting(player: PlayerHandle, is_presenting: bool) {
     }
 }
 
+/// Closes a menu or the panels that a speaker has opened. Ends the mode only if none is open.
+pub(crate) fn escape(player: PlayerHandle) {
+    if popover::close() {
+        return;
+    }
+    if player.drawer_tab.get_untracked().is_none() && player.selection().is_none() {
+        return set_presenting(player, false);
+    }
+    player.drawer_tab.set(None);
+    player.select(None);
+    focus::move_to_stage();
+}
+
 /// Requests full screen, once per presentation. Returns whether this call did so. Browsers grant it only
 /// after a key press or a click, so a presentation that begins with `?present=1` has to wait for one.
 pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
@@ -50,10 +65,11 @@ pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
 pub(crate) fn PresentButton() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let _ = use_event_listener(window(), ev::click, move |_| _ = request_fullscreen(player));
-    // The browser's Escape key only leaves full screen, so the presentation has to be ended here.
+    // In full screen, the browser keeps Escape for itself. If the mode goes on, the next press returns there.
     let _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
-        if document().fullscreen_element().is_none() {
-            set_presenting(player, false);
+        if document().fullscreen_element().is_none() && player.presenting.get_untracked() {
+            player.asked_for_fullscreen.set(false);
+            escape(player);
         }
     });
     view! {

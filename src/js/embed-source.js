@@ -59,7 +59,8 @@ export async function fetchLesson(src) {
 }
 
 /**
- * Returns a link that opens a text in the editor. Its format is that of crates/lesson/src/third_party/link.rs.
+ * Returns a link that opens a text in the editor. Its format is that of
+ * crates/lesson/src/third_party/link.rs.
  * @param {string} text
  * @param {string | undefined} site An address in Windtunnel's folder.
  */

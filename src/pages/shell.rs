@@ -249,10 +249,9 @@ impl Shortcuts {
             KeyAction::SwitchRun => popover::toggle("what-if"),
             KeyAction::Menu(class) => popover::toggle(class),
             KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
+            KeyAction::Escape if popover::close() => {}
             // A presentation that its host has asked for remains one.
-            KeyAction::Escape if is_presented && !is_hosted_presentation => {
-                present::set_presenting(player, false)
-            }
+            KeyAction::Escape if is_presented && !is_hosted_presentation => present::escape(player),
             KeyAction::Escape if player.selection().is_some() => {
                 if query::<web_sys::Element>(".inspector:focus-within").is_some() {
                     focus_stage();

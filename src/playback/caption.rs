@@ -7,6 +7,7 @@ use windtunnel_model::{Caption as CaptionModel, CaptionSpan, Following};
 use windtunnel_panels::lesson_panel::TermMarker;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::what_if::{ComparedAt, PairModel};
 use windtunnel_shapes::html;
 
 use crate::actions::entity_link::entity_link;
@@ -49,7 +50,7 @@ pub(crate) fn Caption() -> impl IntoView {
                 {move || placeholder.get().map(|text| view! {
                     <p class="quiet">{named_phrase(player, text)}</p>
                 })}
-                <p class="caption__text">{sentence(player, story)}</p>
+                <p class="caption__text">{damaged_run(player)}{sentence(player, story)}</p>
                 <Show when=move || has_details.get()>
                     <p class="caption__more" data-testid="details">{sentence(player, details)}</p>
                 </Show>
@@ -65,6 +66,20 @@ pub(crate) fn Caption() -> impl IntoView {
         </div>
     }
     .into_any()
+}
+
+/// Names the run that the caption is about, while two are shown just after the damage of one.
+fn damaged_run(player: PlayerHandle) -> impl IntoView {
+    let is_changed = Memo::new(move |_| {
+        let what_if = player.what_if.read();
+        let pair = what_if.pair.as_ref()?;
+        (pair.shows_both == Some(ComparedAt::Damage)).then_some(pair.shows_changed)
+    });
+    replaced(move || {
+        let is_changed = is_changed.get()?;
+        let title = PairModel::TITLES[usize::from(is_changed)];
+        Some(view! { <b class="damaged-run" class:changed=is_changed>{title}": "</b> })
+    })
 }
 
 /// *Skip ahead*, while there is something to skip.

@@ -7,13 +7,23 @@ use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::third_party::{self, Audience, Finding};
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::host::{HostContent, PreparedContent};
+use windtunnel_player::lesson_editor::Drafts;
 use windtunnel_player::saved::SavedWork;
 use windtunnel_player::{LessonStart, SessionSource};
 
 use super::review::Reviewer;
 use super::{catalog, work_store};
 use crate::browser::dom::root_attribute;
+use crate::browser::storage::Area;
 use crate::browser::url_options::UrlOptions;
+
+/// The storage key of the editor's drafts.
+pub(crate) const DRAFTS_KEY: &str = "windtunnel.v2.drafts";
+
+/// Returns the editor's drafts in this browser.
+pub(crate) fn stored_drafts() -> Drafts {
+    Area::Browser.read_text(DRAFTS_KEY).map(|json| Drafts::from_json(&json)).unwrap_or_default()
+}
 
 /// A third-party lesson that was opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,6 +41,8 @@ pub(crate) enum Supplier {
     Link,
     /// The page around the frame, whose own content it is.
     Host,
+    /// The editor in this browser, which has the same text as a draft.
+    Editor,
 }
 
 /// The state in which content opens.
@@ -114,7 +126,9 @@ impl OpenTarget {
             let verdict =
                 verdict.map_err(|_| "You stopped the check, so the file was not opened.")?;
             let errors = verdict.errors().cloned().collect();
-            let third_party = ThirdParty { text: text.clone(), errors, supplier: self.supplier };
+            let is_draft = stored_drafts().contains(text);
+            let supplier = if is_draft { Supplier::Editor } else { self.supplier };
+            let third_party = ThirdParty { text: text.clone(), errors, supplier };
             return Ok(Fetched { lesson: Some(verdict.lesson?), third_party: Some(third_party) });
         }
         let Some(file) = self.file() else { return Ok(Fetched::default()) };

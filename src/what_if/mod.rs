@@ -11,6 +11,3 @@ pub(crate) use outcomes::Outcomes;
 pub(crate) use scoreboard::Scoreboard;
 pub(crate) use slide::PreparedSlide;
 pub(crate) use switch::RunSwitch;
-
-/// The headings of the original and of the changed run.
-const RUN_TITLES: [&str; 2] = ["As it ran", "What if"];

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use windtunnel_player::what_if::Still;
+use windtunnel_player::what_if::{PairModel, Still};
 use windtunnel_shapes::{background, motion, topology, view_box};
 
-use super::RUN_TITLES;
 use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
 use crate::widgets::svg::Drawing;
@@ -26,7 +25,7 @@ pub(crate) fn Outcomes() -> impl IntoView {
 
 fn outcome(player: PlayerHandle, is_changed: bool) -> AnyView {
     let index = usize::from(is_changed);
-    let title = RUN_TITLES[index];
+    let title = PairModel::TITLES[index];
     let still: Memo<Option<Arc<Still>>> =
         Memo::new(move |_| Some(Arc::clone(&player.outcomes.read().as_ref()?[index])));
     let setting = move || Some(player.what_if.read().pair.as_ref()?.settings[index].clone());

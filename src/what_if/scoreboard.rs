@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use windtunnel_player::what_if::{PairModel, ScoreCell, ScoreRow};
 use windtunnel_text::count;
 
-use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
 use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
@@ -32,9 +31,9 @@ pub(crate) fn Scoreboard() -> impl IntoView {
 
 /// Returns the rows that differ or show damage as sentences. The table has the rest.
 fn spoken_summary(pair: &PairModel) -> String {
-    let [original_title, changed_title] = RUN_TITLES;
+    let [original_title, changed_title] = PairModel::TITLES;
     let mut lines = vec!["Scoreboard".to_owned()];
-    let settings = RUN_TITLES.iter().zip(&pair.settings);
+    let settings = PairModel::TITLES.iter().zip(&pair.settings);
     lines.extend(settings.map(|(title, setting)| format!("{title}: {setting}")));
     lines.extend(pair.warnings.iter().cloned());
     for ScoreRow { label, subject, cells: [original, changed], differs, .. } in
@@ -82,7 +81,7 @@ fn board(player: PlayerHandle, pair: PairModel) -> AnyView {
             // The pictures have these headings above the same columns.
             <table>
                 <thead class:unseen=move || player.shows_outcomes()>
-                    <tr><td></td>{RUN_TITLES.into_iter().zip(settings).map(head).collect_view()}</tr>
+                    <tr><td></td>{PairModel::TITLES.into_iter().zip(settings).map(head).collect_view()}</tr>
                 </thead>
                 <tbody>{scoreboard.rows.into_iter().map(row).collect_view()}</tbody>
             </table>

@@ -1,9 +1,8 @@
 //! Says which of two runs is on the stage, switches between them, and leads back to the user's own session.
 
 use leptos::prelude::*;
-use windtunnel_player::what_if::WhatIf;
+use windtunnel_player::what_if::{ComparedAt, PairModel, WhatIf};
 
-use super::RUN_TITLES;
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;
 use crate::browser::focus;
@@ -45,6 +44,8 @@ pub(crate) fn RunSwitch() -> impl IntoView {
         }
     };
     let is_prepared = move || pair.read().as_ref().is_some_and(|pair| pair.last_step.is_some());
+    let has_damage = move || pair.read().as_ref().is_some_and(|pair| pair.has_damage);
+    let shows = move |moment| (player.compared_at() == Some(moment)).to_string();
     let runs = move || {
         let [original, changed] = names.get()?;
         Some(view! {
@@ -60,11 +61,20 @@ pub(crate) fn RunSwitch() -> impl IntoView {
                 <button
                     type="button"
                     class="btn"
-                    hidden=move || player.outcomes.read().is_none()
-                    aria-pressed=move || player.shows_outcomes().to_string()
+                    hidden=move || !has_damage()
+                    aria-pressed=move || shows(ComparedAt::Damage)
+                    on:click=move |_| _ = player.command_what_if(WhatIf::show_damage)
+                >
+                    "damage"
+                </button>
+                <button
+                    type="button"
+                    class="btn"
+                    hidden=move || player.outcomes.read().is_none() && !has_damage()
+                    aria-pressed=move || shows(ComparedAt::End)
                     on:click=move |_| _ = player.command_what_if(WhatIf::show_both)
                 >
-                    "both"
+                    {move || phrase(if has_damage() { "numbers" } else { "both" })}
                 </button>
                 {button(original, false)}
                 {button(changed, true)}
@@ -93,7 +103,7 @@ fn announce_shown_run(player: PlayerHandle) {
         }
         let pair = what_if.pair.as_ref()?;
         let index = usize::from(pair.shows_changed);
-        let run = format!("{}: {}", RUN_TITLES[index], pair.settings[index]);
-        (!player.shows_outcomes()).then_some(run)
+        let run = format!("{}: {}", PairModel::TITLES[index], pair.settings[index]);
+        (!player.shows_outcomes() || pair.shows_both == Some(ComparedAt::Damage)).then_some(run)
     });
 }

@@ -92,3 +92,13 @@ pub(crate) fn toggle(class: &str) {
         let _ = button.focus();
     }
 }
+
+/// Closes the popover that is open, wherever the focus is. Returns false if none is.
+pub(crate) fn close() -> bool {
+    let Some(button) = query::<web_sys::HtmlElement>(".popover[open] > summary") else {
+        return false;
+    };
+    button.click();
+    let _ = button.focus();
+    true
+}

@@ -98,6 +98,10 @@ test.describe("on a phone", () => {
     await button(frame, "Publish an order").tap();
     await expect(caption(frame)).toContainText("The ack has arrived");
     const { x, y, width, height } = await timeline(frame).boundingBox();
+    await timeline(frame).tap({ position: { x: width / 3, y: height / 2 } });
+    await expect(caption(frame)).toContainText("waiting for an answer");
+    await button(frame, "Play").tap();
+    await expect(caption(frame)).toContainText("The ack has arrived");
     const before = await page.evaluate(() => scrollY);
     const session = await page.context().newCDPSession(page);
     const touch = (type, touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
@@ -107,7 +111,5 @@ test.describe("on a phone", () => {
     await touch("touchEnd", []);
     await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(before);
     await expect(caption(frame), "the swipe has moved the timeline").toContainText("The ack has arrived");
-    await timeline(frame).tap({ position: { x: width / 3, y: height / 2 } });
-    await expect(caption(frame)).toContainText("waiting for an answer");
   });
 });

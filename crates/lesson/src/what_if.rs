@@ -20,6 +20,8 @@ pub struct PreparedWhatIf {
     pub change: ChangeLine,
     /// The index of the step at whose end both runs are shown.
     pub step: usize,
+    /// True if the changed run is shown at the original's time, even if it needs longer for that step.
+    pub is_at_same_time: bool,
     /// The words for that moment, which follow "Both runs": "after order 4 was sent".
     pub moment: String,
     /// The headings of the original and of the changed run, if the author gives them.

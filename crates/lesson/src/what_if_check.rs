@@ -40,19 +40,28 @@ impl PreparedWhatIf {
         Ok(Original { change: change.at_line(self.line)?, run, end: moment.now() })
     }
 
-    /// Returns the result of each of its conditions, and of its expectation about the actions. Pauses by
-    /// `meter`.
+    /// Returns the world of the changed run that its picture shows.
+    pub async fn shown_world(&self, original: &Script, changed: &Repeated, meter: &Meter) -> World {
+        if self.is_at_same_time {
+            changed.run.replay(&changed.start, original.world.now(), u64::MAX, meter).await
+        } else {
+            changed.world.clone()
+        }
+    }
+
+    /// Returns the result of each of its conditions, and of its expectation about the actions. `shown` is the
+    /// result of [`Self::shown_world`]. Pauses by `meter`.
     pub async fn judge(
         &self,
         original: &Script,
         changed: &Repeated,
+        shown: &World,
         meter: &Meter,
     ) -> Vec<CheckedLine> {
         let mut outcomes =
             judge_conditions(&self.original, &original.start, &original.world, meter).await;
-        outcomes.extend(judge_conditions(&self.when, &changed.start, &changed.world, meter).await);
-        let missing =
-            self.streams.iter().flat_map(|it| it.missing_in(&[&original.world, &changed.world]));
+        outcomes.extend(judge_conditions(&self.when, &changed.start, shown, meter).await);
+        let missing = self.streams.iter().flat_map(|it| it.missing_in(&[&original.world, shown]));
         outcomes.extend(missing.map(|Diagnostic { line, what }| CheckedLine {
             line,
             is_ok: false,
@@ -90,7 +99,9 @@ impl PreparedWhatIf {
             repeat.check_memory().at_line(self.line)?;
             meter.pause().await;
         }
-        Ok(self.judge(&script, &repeat.finish(), meter).await)
+        let changed = repeat.finish();
+        let shown = self.shown_world(&script, &changed, meter).await;
+        Ok(self.judge(&script, &changed, &shown, meter).await)
     }
 }
 

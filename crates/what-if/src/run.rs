@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use windtunnel_engine::client::user_program::{Library, ProgramInput};
-use windtunnel_engine::kernel::LoggedInput;
-use windtunnel_engine::world::{ClientSpec, Input, Topology};
+use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, Time};
+use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
 
 /// The most inputs of a run that can be repeated, without the replies of programs.
 const MAX_ACTIONS: usize = 50_000;
@@ -30,6 +30,27 @@ impl RecordedRun {
         let inputs =
             self.inputs.iter().filter(|logged| !logged.input.is_reply()).cloned().collect();
         Self { topology: self.topology.clone(), inputs, end: self.end }
+    }
+
+    /// Plays it from its first world, `start`, and returns the world at the time `at`, or at the position
+    /// `end` if that comes first. After the run's own end, time passes without inputs.
+    pub async fn replay(&self, start: &World, at: Time, end: u64, meter: &Meter) -> World {
+        let mut world = start.clone();
+        let mut inputs = self.inputs.iter().peekable();
+        while world.position() < end {
+            if let Some(logged) = inputs.next_if(|logged| logged.position <= world.position()) {
+                if logged.at > at {
+                    break;
+                }
+                world.idle_until(logged.at);
+                world.apply_input(&logged.input);
+            } else if world.next_at().is_none_or(|next| next > at) || !world.step() {
+                break;
+            }
+            meter.pause().await;
+        }
+        world.idle_until(at);
+        world
     }
 
     /// Returns the client library with which each program first connects, by the program's name.

@@ -16,9 +16,9 @@ use crate::browser::download;
 use crate::browser::read_file::{take_chosen_file, take_dropped_files};
 use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, replace_address};
+use crate::state::content::{DRAFTS_KEY, stored_drafts};
 use crate::widgets::translation::phrase;
 
-const KEY: &str = "windtunnel.v2.drafts";
 const INVITATION: &str = "Change this text, or paste or drop a Markdown file.";
 
 /// The stored drafts, and the one in this tab's editor.
@@ -38,14 +38,10 @@ pub(in crate::pages) struct DraftStore {
     note: RwSignal<String>,
 }
 
-fn read_stored() -> Drafts {
-    Area::Browser.read_text(KEY).map(|json| Drafts::from_json(&json)).unwrap_or_default()
-}
-
 impl DraftStore {
     pub(in crate::pages) fn new() -> Self {
-        let stored = RwSignal::new(read_stored());
-        let _ = use_event_listener(window(), ev::storage, move |_| stored.set(read_stored()));
+        let stored = RwSignal::new(stored_drafts());
+        let _ = use_event_listener(window(), ev::storage, move |_| stored.set(stored_drafts()));
         let open = RwSignal::new(OpenDraft::latest(&stored.read_untracked()));
         let text = Memo::new(move |_| open.read().text().to_owned());
         let earlier =
@@ -109,8 +105,8 @@ impl DraftStore {
     fn change(self, change: impl FnOnce(&mut OpenDraft)) {
         let mut open = self.open.get_untracked();
         change(&mut open);
-        let drafts = open.apply_to(read_stored());
-        if Area::Browser.write(KEY, &drafts).is_ok() {
+        let drafts = open.apply_to(stored_drafts());
+        if Area::Browser.write(DRAFTS_KEY, &drafts).is_ok() {
             open.mark_stored();
             self.stored.set(drafts);
         }

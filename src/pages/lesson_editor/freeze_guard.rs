@@ -1,5 +1,5 @@
-//! Keeps a draft that has frozen its tab from freezing the editor again. The browser's storage names the draft
-//! that is being checked, until its preview runs or the page is left. A frozen tab does neither.
+//! Keeps a draft that has frozen its tab from freezing the editor again. The browser's storage names the
+//! draft that is being checked, until its preview runs or the page is left. A frozen tab does neither.
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev;

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_panels::results::Runs;
-use windtunnel_player::what_if::{PairModel, WhatIf};
+use windtunnel_player::what_if::{ComparedAt, PairModel, WhatIf};
 
 use super::{PlayerHandle, PlayerState};
 
@@ -46,7 +46,8 @@ impl PlayerHandle {
         }
         let pair = what_if.pair.as_ref()?;
         let playback = &self.model.read().playback;
-        (!playback.playing && playback.position >= pair.end).then(|| pair.clone())
+        let is_at_end = !playback.playing && playback.position >= pair.end;
+        (is_at_end && pair.shows_both != Some(ComparedAt::Damage)).then(|| pair.clone())
     }
 
     /// Puts one of the two runs that are compared on the stage.

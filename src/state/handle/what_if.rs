@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_player::what_if::{OnStage, Still, WhatIf, WhatIfMenu};
+use windtunnel_player::what_if::{ComparedAt, OnStage, Still, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
 use crate::state::slices::{work_briefly, yield_to_browser};
@@ -69,7 +69,12 @@ impl PlayerHandle {
     /// Returns whether the two outcomes have the place of the stage.
     pub(crate) fn shows_outcomes(self) -> bool {
         self.outcomes.read().is_some()
-            && self.what_if.read().pair.as_ref().is_some_and(|pair| pair.shows_both)
+            && self.what_if.read().pair.as_ref().is_some_and(|pair| pair.shows_both.is_some())
+    }
+
+    /// Returns the moment at which both runs of a comparison are shown, whether or not both fit.
+    pub(crate) fn compared_at(self) -> Option<ComparedAt> {
+        self.what_if.read().pair.as_ref()?.shows_both
     }
 
     async fn work(self) {

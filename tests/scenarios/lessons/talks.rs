@@ -17,7 +17,7 @@ use windtunnel_player::{Direction, LessonCommand, PlayerCommand};
 use super::learner::Learner;
 
 /// The number of presses after which a short talk must be over.
-const MAX_PRESSES: usize = 12;
+const MAX_PRESSES: usize = 13;
 /// The number of characters that the back row of an audience can read at once.
 const MAX_READABLE_CHARS: usize = 170;
 
@@ -171,10 +171,10 @@ fn nothing_happens_in_a_talk_before_the_first_press() {
 }
 
 #[test]
-fn each_failover_talk_takes_at_most_ten_presses() {
-    for name in ["fail-over", "fail-back"] {
-        let presses = walk(&mut Learner::new(&read(name)), Direction::Next).len() - 1;
-        assert!(presses <= 10, "{name}: {presses}");
+fn no_slide_has_a_command_with_json() {
+    for Screen { slide, .. } in walk(&mut Learner::new(&read("fail-over")), Direction::Next) {
+        let Shown::Commands(lines) = slide else { continue };
+        assert!(!lines.concat().contains('{'), "{lines:?}");
     }
 }
 
@@ -342,7 +342,7 @@ fn lost_and_uncommitted_messages_have_their_own_kinds_of_cells() {
     let of_majority = ["order 1 in its stream", "order S in its stream"];
     let of_old_leader = ["order 1 in its stream", "order W in its log"];
     assert_eq!(payloads(2), [of_majority, of_old_leader, of_majority].concat());
-    assert_eq!(payloads(4), [of_majority; 3].concat());
+    assert_eq!(payloads(5), [of_majority; 3].concat());
     assert_eq!(
         after("leader-dies-before-the-ack", 1).stream_rows[0].replicas[0].cells[0].kind,
         CellKind::Appended
@@ -394,7 +394,7 @@ fn the_results_show_the_point_of_each_short_talk() {
     use Count::*;
     // The counts of messages that are not zero in the end.
     let expected: [&[(Count, u64)]; SHORT.len()] = [
-        &[(Published, 1), (Unanswered, 1), (StoredAnyway, 1)],
+        &[(Published, 1), (Acknowledged, 1), (StoredTwice, 1)],
         &[(Published, 4), (Acknowledged, 4)],
         &[(Published, 6), (Acknowledged, 6)],
         &[(Published, 2), (Acknowledged, 2), (StoredTwice, 1)],

@@ -1,7 +1,10 @@
 //! The scoreboards of *What if…*, for a transcript.
 
 use windtunnel_model::lesson::WordsView;
-use windtunnel_player::what_if::{MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu};
+use windtunnel_player::Player;
+use windtunnel_player::what_if::{
+    ComparedAt, MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu,
+};
 
 use super::writer::{Writer, stage_lines};
 
@@ -31,13 +34,16 @@ pub(super) fn write_scoreboards(writer: &mut Writer, has_leading: bool) {
         for choice in target.choices {
             what_if.choose(&mut stage, choice.change);
             while what_if.work(&mut stage) {}
+            let opening = describe_damage(&what_if, &mut stage);
+            what_if.show_both(&mut stage);
+            finish_seek(stage.player);
             let pair = what_if.model().pair.unwrap();
             assert_eq!(
                 stage.player.world().position(),
                 pair.end,
                 "the stage shows what was compared"
             );
-            lines.extend(describe(pair));
+            lines.extend(describe(pair).into_iter().chain(opening));
             what_if.end(&mut stage);
         }
     }
@@ -61,15 +67,35 @@ pub(super) fn write_scoreboard(writer: &mut Writer, question: &str) {
     let mut stage = OnStage { player: &mut writer.player, reduced_motion: true };
     what_if.choose_typed(&mut stage, kind, &target.id, value).unwrap();
     while what_if.work(&mut stage) {}
+    let opening = describe_damage(&what_if, &mut stage);
+    what_if.show_both(&mut stage);
+    finish_seek(stage.player);
     let pair = what_if.model().pair.unwrap();
     what_if.end(&mut stage);
     let note = pair.note;
-    for (place, words) in describe(pair) {
+    for (place, words) in describe(pair).into_iter().chain(opening) {
         writer.write(place, words);
     }
     if !note.is_empty() {
         writer.write("note", note);
     }
+}
+
+fn finish_seek(player: &mut Player) {
+    while player.runner().is_working() {
+        player.tick(0.0);
+    }
+}
+
+/// Returns the caption with which a comparison has opened, if that is at the damage of one run.
+fn describe_damage(what_if: &WhatIf, stage: &mut OnStage<'_>) -> Option<Line> {
+    finish_seek(stage.player);
+    let pair = what_if.model().pair?;
+    if pair.shows_both != Some(ComparedAt::Damage) {
+        return None;
+    }
+    let run = PairModel::TITLES[usize::from(pair.shows_changed)];
+    Some(("damage", format!("{run}: {}", stage.player.view_model().caption.text())))
 }
 
 /// Returns the lines of a prepared what-if: its slide, the words of both pictures, and its scoreboard.

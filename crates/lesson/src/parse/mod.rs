@@ -35,7 +35,8 @@ impl Lesson {
     /// Parses a lesson. `file` is only for error messages.
     ///
     /// # Errors
-    /// That the text or a line is too long, or else the first error of the front matter, and of each paragraph and block.
+    /// That the text or a line is too long, or else the first error of the front matter, and of each
+    /// paragraph and block.
     pub fn parse(file: &str, text: &str) -> Result<Self, LessonError> {
         read(file, text).map_err(|mut errors| {
             errors.truncate(MAX_ERRORS);

@@ -19,9 +19,18 @@ const MAX_QUESTION_CHARS: usize = 90;
 const MAX_ANSWER_CHARS: usize = 170;
 const MAX_LABEL_CHARS: usize = 50;
 
-const KEYS: [&str; 10] = [
-    "question", "change", "step", "moment", "labels", "streams", "answer", "when", "original",
+const KEYS: [&str; 11] = [
+    "question",
+    "change",
+    "step",
+    "moment",
+    "labels",
+    "streams",
+    "answer",
+    "when",
+    "original",
     "skipped",
+    "same-time",
 ];
 
 /// The lines of a block, by their keys.
@@ -93,11 +102,17 @@ pub(super) fn read(
         Some((line, text)) => text.parse().map_err(|_| "skipped needs a number").at_line(line)?,
         None => 0,
     };
+    let is_at_same_time = match entries.optional("same-time")? {
+        Some((_, "yes")) => true,
+        Some((_, "no")) | None => false,
+        Some((line, _)) => bail!(line, "same-time is yes or no"),
+    };
     Ok(PreparedWhatIf {
         line: fence,
         question: styled(question, MAX_QUESTION_CHARS)?,
         change,
         step,
+        is_at_same_time,
         moment: entries.optional("moment")?.map_or(Ok(format!("after “{title}”")), label)?,
         labels: entries.optional("labels")?.map(labels).transpose()?,
         streams: entries

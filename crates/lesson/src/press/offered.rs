@@ -34,7 +34,8 @@ impl Controls {
     }
 
     /// Returns the lines of the controls with these indices, as far as the budget of one press goes. Those
-    /// for the initial values come first, so that one command with many choices does not crowd out the others.
+    /// for the initial values come first, so that one command with many choices does not crowd out the
+    /// others.
     fn offered_lines(&self, indices: &BTreeSet<usize>, world: &World) -> BTreeSet<String> {
         let actions = indices
             .iter()

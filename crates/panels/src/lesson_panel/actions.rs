@@ -83,9 +83,12 @@ pub(super) fn next_commands(
 }
 
 /// Returns the line of an action if it is a `nats` command at a console. Apps make calls instead, and the
-/// other commands belong to the simulator.
+/// other commands belong to the simulator. A room cannot read JSON, so a line with it is left out.
 fn operator_command(action: &LessonAction, world: &World) -> Option<String> {
     let ActionKind::Type { line, .. } = &action.kind else { return None };
+    if line.contains(r#"{""#) {
+        return None;
+    }
     let Ok(Parsed::Run(invocation)) = parse(line) else { return None };
     let is_console = |name: &str| {
         let spec = world.process(name).and_then(|app| world.client_spec(app));

@@ -40,6 +40,11 @@ impl Drafts {
         all.filter(|draft| *draft != text && is_work(draft)).cloned().collect()
     }
 
+    /// Returns whether one of the drafts has this text.
+    pub fn contains(&self, text: &str) -> bool {
+        self.text == text || self.earlier.iter().any(|earlier| earlier == text)
+    }
+
     /// Makes a text the latest draft.
     fn push(&mut self, text: &str) {
         self.earlier = self.except(text);

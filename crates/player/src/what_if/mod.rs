@@ -1,12 +1,13 @@
 //! What if…: a run beside the same run with one change.
 //!
 //! When both runs have settled, a [`Scoreboard`] shows their numbers. A what-if that a talk has `prepared`
-//! shows its author's answer first.
+//! shows its author's answer first. Any other shows first the `damage` that only one run suffers.
 //!
 //! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
 //! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
 //! one on the stage, and knows nothing of how they play.
 
+mod damage;
 mod leads;
 mod menu;
 mod model;
@@ -25,14 +26,15 @@ use windtunnel_panels::lesson_panel::unlinked_words;
 use windtunnel_what_if::{CHANGES, Change};
 
 use super::player::Player;
-use super::player::command::PlayerCommand;
+use super::player::command::{Direction, PlayerCommand};
+use damage::Damage;
 use pair::{Pair, Session};
 use preparation::{Comparison, Preparation};
 use prepared::{Asked, Phase};
 use source::RunSource;
 
 pub use menu::{ChangeableThing, MenuChoice, MenuRow, WhatIfMenu};
-pub use model::{AnswerModel, PairModel, PreparedSlide, WhatIfModel, WorkProgress};
+pub use model::{AnswerModel, ComparedAt, PairModel, PreparedSlide, WhatIfModel, WorkProgress};
 pub use pair::OnStage;
 pub use scoreboard::{ScoreCell, ScoreRow, Scoreboard};
 pub use side_by_side::Still;
@@ -138,7 +140,7 @@ impl WhatIf {
         let is_at_end = world.position() >= pair.model.end;
         let seek =
             if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
-        pair.model.shows_both = false;
+        pair.model.shows_both = None;
         pair.switch(stage);
         stage.player.dispatch(seek);
     }
@@ -147,7 +149,7 @@ impl WhatIf {
     pub fn show_one(&mut self, stage: &mut OnStage<'_>, is_changed: bool) {
         self.leave_slide();
         let Some(pair) = &mut self.pair else { return };
-        pair.model.shows_both = false;
+        pair.model.shows_both = None;
         if pair.model.shows_changed != is_changed {
             self.switch(stage);
         }
@@ -160,7 +162,32 @@ impl WhatIf {
         stage.player.dispatch(PlayerCommand::Play);
     }
 
-    /// Shows both outcomes side by side again.
+    /// Shows both runs just after the damage that only one of them suffers, if there is any.
+    pub fn show_damage(&mut self, stage: &mut OnStage<'_>) {
+        let Some(pair) = &mut self.pair else { return };
+        let Some(Damage { is_in_changed, position, .. }) = pair.damage else { return };
+        if pair.model.shows_changed != is_in_changed {
+            pair.switch(stage);
+        }
+        pair.model.shows_both = Some(ComparedAt::Damage);
+        stage.player.dispatch(PlayerCommand::SeekPosition(position));
+    }
+
+    /// Moves between the damage and the end with a key of the remote control. Returns false if the key leads
+    /// elsewhere.
+    fn move_comparison(&mut self, stage: &mut OnStage<'_>, direction: Direction) -> bool {
+        let Some(Pair { model, .. }) = &self.pair else { return false };
+        match (model.shows_both, direction) {
+            (Some(ComparedAt::Damage), Direction::Next) => self.show_both(stage),
+            (Some(ComparedAt::End), Direction::Previous) if model.has_damage => {
+                self.show_damage(stage)
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    /// Shows both outcomes side by side.
     pub fn show_both(&mut self, stage: &mut OnStage<'_>) {
         self.leave_slide();
         self.rest_at_end(stage);
@@ -168,7 +195,7 @@ impl WhatIf {
 
     fn rest_at_end(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
-        pair.model.shows_both = true;
+        pair.model.shows_both = Some(ComparedAt::End);
         stage.player.dispatch(PlayerCommand::SeekPosition(pair.model.end));
     }
 
@@ -191,10 +218,10 @@ impl WhatIf {
         let player = &*stage.player;
         if let Some(pair) = &mut self.pair
             && !player.runner().is_working()
-            && player.world().position() != pair.model.end
+            && pair.compared_position() != Some(player.world().position())
         {
             // The user has begun to move through the run on the stage.
-            pair.model.shows_both = false;
+            pair.model.shows_both = None;
         }
         let prepared = self.preparation.as_ref().map(|it| &it.source);
         let Some(source) = self.pair.as_ref().map(Pair::shown).or(prepared) else { return };
@@ -241,12 +268,14 @@ impl WhatIf {
         menu::build(&source, world)
     }
 
-    /// Returns the pictures of the original's and the changed run's outcome, if both fit on the stage.
+    /// Returns the pictures of the original and of the changed run, if both fit on the stage.
     pub fn outcomes(&self, player: &Player) -> Option<[Still; 2]> {
-        side_by_side::pictures(
-            self.pair.as_ref()?.runs.each_ref().map(|run| &run.world),
-            player.view(),
-        )
+        let pair = self.pair.as_ref()?;
+        let worlds = match (&pair.damage, pair.model.shows_both) {
+            (Some(damage), Some(ComparedAt::Damage)) => damage.worlds.each_ref(),
+            _ => pair.runs.each_ref().map(|run| &run.world),
+        };
+        side_by_side::pictures(worlds, player.view())
     }
 
     /// Returns the data that the page shows for the what-if.
@@ -379,6 +408,9 @@ impl WhatIf {
             stage.player.dispatch(PlayerCommand::SeekPosition(position));
         }
         self.pair = Some(pair);
+        if wanted.position.is_none() {
+            self.show_damage(stage);
+        }
     }
 
     /// Drops the pair, with its original run on the stage.

@@ -60,6 +60,15 @@ pub struct WorkProgress {
     pub percent: u64,
 }
 
+/// A moment at which two runs are shown side by side.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ComparedAt {
+    /// Just after damage that only one of them suffers. That run is on the stage, and has the caption.
+    Damage,
+    /// When both have settled. The scoreboard has the place of the caption.
+    End,
+}
+
 /// Two runs that are compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PairModel {
@@ -71,8 +80,10 @@ pub struct PairModel {
     pub line: Option<String>,
     /// For a prepared what-if, the sentence that says where both runs leave the talk.
     pub last_step: Option<String>,
-    /// True if both outcomes are to be shown side by side, where they fit.
-    pub shows_both: bool,
+    /// The moment at which both runs are to be shown side by side, where they fit.
+    pub shows_both: Option<ComparedAt>,
+    /// True if the runs can be shown at [`ComparedAt::Damage`].
+    pub has_damage: bool,
     /// True if the changed run is on the stage.
     pub shows_changed: bool,
     /// The position at which the run on the stage has settled.
@@ -91,6 +102,8 @@ pub struct PairModel {
 }
 
 impl PairModel {
+    /// The headings of the original and of the changed run.
+    pub const TITLES: [&str; 2] = ["As it ran", "What if"];
     /// The sentence for two runs that are [the same](Self::is_same).
     pub const NO_DIFFERENCE: &str = "No difference in these numbers.";
     /// The last line of every comparison.

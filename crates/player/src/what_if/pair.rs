@@ -8,8 +8,9 @@ use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_text::short;
 use windtunnel_what_if::{Change, RecordedRun, Repeated, Script};
 
+use super::damage::Damage;
 use super::menu::MAX_LABEL_CHARS;
-use super::model::PairModel;
+use super::model::{ComparedAt, PairModel};
 use super::prepared::Moment;
 use super::remarks;
 use super::scoreboard::Scoreboard;
@@ -71,6 +72,8 @@ pub(super) struct Pair {
     pub(super) model: PairModel,
     /// The moment that a prepared what-if shows.
     pub(super) moment: Option<Moment>,
+    /// The moment at which any other comparison opens.
+    pub(super) damage: Option<Damage>,
 }
 
 impl Pair {
@@ -99,7 +102,8 @@ impl Pair {
             settings: settings(&change, &original.run),
             line: change.line(&original.run).map(|line| line.to_string()),
             last_step: None,
-            shows_both: wanted.position.is_none(),
+            shows_both: wanted.position.is_none().then_some(ComparedAt::End),
+            has_damage: false,
             shows_changed: false,
             end: runs[0].source.run.end,
             warnings: remarks::warnings(&original.run, repeated, &hidden.player),
@@ -108,12 +112,20 @@ impl Pair {
             remarks: remarks::all(&change, &original.run, repeated, sides),
             note: change.row().map_or("", |kind| kind.note),
         };
-        Ok(Self { original, change, runs, hidden, model, moment: None })
+        Ok(Self { original, change, runs, hidden, model, moment: None, damage: None })
     }
 
     /// Returns the run on the stage.
     pub(super) fn shown(&self) -> &RunSource {
         &self.runs[usize::from(self.model.shows_changed)].source
+    }
+
+    /// Returns the position of the run on the stage while both are shown; none while they are not.
+    pub(super) fn compared_position(&self) -> Option<u64> {
+        match self.model.shows_both? {
+            ComparedAt::Damage => Some(self.damage.as_ref()?.position),
+            ComparedAt::End => Some(self.model.end),
+        }
     }
 
     /// Returns the inputs that restart the publishers stopped for settling.
@@ -143,7 +155,7 @@ impl Pair {
     pub(super) fn link(&self, position: u64) -> SavedRun {
         let change = self.change.clone();
         let shows_changed = self.model.shows_changed;
-        let position = if self.model.shows_both { None } else { Some(position) };
+        let position = if self.model.shows_both.is_some() { None } else { Some(position) };
         let mut link = self.original.link();
         link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
         link

@@ -12,6 +12,7 @@ use windtunnel_engine::world::Workers;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_what_if::{RecordedRun, Repeat, Repeated, Script};
 
+use super::damage::Damage;
 use super::model::WorkProgress;
 use super::pair::{Pair, Session};
 use super::prepared::{Moment, Question};
@@ -82,6 +83,10 @@ impl Preparation {
                         "Both runs leave the talk {}, and then settle.",
                         prepared.moment
                     ));
+                } else {
+                    let starts = [&script.start, &repeated.start];
+                    pair.damage = Box::pin(Damage::find(pair.runs.each_ref(), starts, meter)).await;
+                    pair.model.has_damage = pair.damage.is_some();
                 }
                 if own.is_some_and(|own| own.includes(pair.shown())) {
                     return Ok(Comparison { pair, original: None, wanted });

@@ -63,9 +63,11 @@ impl Moment {
         changed: &Repeated,
         meter: &Meter,
     ) -> Self {
-        let failed = what_if.judge(original, changed, meter).await.into_iter().find(|it| !it.is_ok);
+        let shown = what_if.shown_world(original, changed, meter).await;
+        let checked = what_if.judge(original, changed, &shown, meter).await;
+        let failed = checked.into_iter().find(|it| !it.is_ok);
         Self {
-            worlds: [original.world.clone(), changed.world.clone()],
+            worlds: [original.world.clone(), shown],
             mistake: failed.map(|it| format!("Line {}: {}", it.line, it.what)),
         }
     }
@@ -88,10 +90,10 @@ impl WhatIf {
         }
     }
 
-    /// Handles a key of the remote control. Returns false if it is not for a prepared what-if.
+    /// Handles a key of the remote control. Returns false if it is not for a what-if.
     pub fn move_slide(&mut self, stage: &mut OnStage<'_>, direction: Direction) -> bool {
-        let Some(asked) = &mut self.asked else { return false };
-        let shows_numbers = self.pair.as_ref().is_some_and(|pair| pair.model.shows_both);
+        let Some(asked) = &mut self.asked else { return self.move_comparison(stage, direction) };
+        let shows_numbers = self.pair.as_ref().is_some_and(|pair| pair.model.shows_both.is_some());
         match (asked.phase, direction) {
             (Phase::Question, Direction::Next) => self.show_answer(stage),
             (Phase::Answer, Direction::Previous) => asked.phase = Phase::Question,

@@ -4,7 +4,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::results::Downtime;
 use windtunnel_what_if::ChangeLine;
 
-use super::{OnStage, WhatIf, WhatIfMenu};
+use super::{ComparedAt, OnStage, WhatIf, WhatIfMenu};
 use crate::Direction;
 use crate::player::tests::overload::Page;
 use crate::player::tests::support::*;
@@ -60,7 +60,8 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
     let inputs = page.player.playback().inputs().to_vec();
     page.choose("R1");
     let pair = page.what_if.model().pair.unwrap();
-    assert!(pair.shows_both && pair.scoreboard.has_difference(), "{pair:?}");
+    assert!(pair.scoreboard.has_difference(), "{pair:?}");
+    assert_eq!(pair.shows_both, Some(ComparedAt::End), "there is no damage");
     assert_eq!((pair.shows_changed, page.replicas()), (true, 1));
     assert_eq!(page.player.world().position(), pair.end);
     page.command(WhatIf::switch);
@@ -131,7 +132,7 @@ fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
         page.player.resize(width, 700.0);
         assert_eq!(page.what_if.outcomes(&page.player).is_some(), fits, "{width}");
     }
-    let shows_both = |page: &Page| page.what_if.model().pair.unwrap().shows_both;
+    let shows_both = |page: &Page| page.what_if.model().pair.unwrap().shows_both.is_some();
     assert!(shows_both(&page));
     page.play(PlayerCommand::StepBack);
     page.command(WhatIf::end_if_user_acted);
@@ -139,6 +140,32 @@ fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
     page.command(WhatIf::show_both);
     page.command(WhatIf::end_if_user_acted);
     assert!(shows_both(&page));
+}
+
+#[test]
+fn a_comparison_opens_at_the_damage_of_one_run_and_its_end_is_one_press_away() {
+    // The talk, the change, and whether the damage is in the changed run.
+    for (file, label, is_in_changed) in
+        [("talks/fail-back.md", "all", true), ("talks/slow-worker.md", "30 s", false)]
+    {
+        let mut page = Page::for_lesson(file);
+        page.choose(label);
+        page.command(WhatIf::end_if_user_acted);
+        let model = page.what_if.model().pair.unwrap();
+        assert_eq!(model.shows_both, Some(ComparedAt::Damage), "{file}");
+        assert_eq!(model.shows_changed, is_in_changed, "{file}");
+        let worlds = &page.what_if.pair.as_ref().unwrap().damage.as_ref().unwrap().worlds;
+        let [damaged, other] = [is_in_changed, !is_in_changed].map(|it| &worlds[usize::from(it)]);
+        assert_eq!(damaged.digest(), page.player.world().digest(), "{file}");
+        assert_eq!(damaged.now(), other.now(), "{file}");
+        assert!(damaged.harms().next().is_some() && other.harms().next().is_none(), "{file}");
+        for (direction, at) in
+            [(Direction::Next, ComparedAt::End), (Direction::Previous, ComparedAt::Damage)]
+        {
+            page.command(|what_if, stage| assert!(what_if.move_slide(stage, direction)));
+            assert_eq!(page.what_if.model().pair.unwrap().shows_both, Some(at), "{file}");
+        }
+    }
 }
 
 #[test]

@@ -500,13 +500,17 @@ impl Slots {
     }
 
     /// Returns the regions of each rank in a presentation. Its stage is wide and low, so regions that all
-    /// have streams and copy nothing stand side by side.
+    /// have streams and copy nothing stand side by side. Two regions keep the order of their file, so that
+    /// they do not change places from one talk to the next.
     pub(super) fn tiers_in_presentation(&self) -> Vec<Vec<ClusterId>> {
         let is_independent = |cluster: &ClusterSlots| {
             !cluster.streams.is_empty()
                 && cluster.streams.iter().all(|stream| !stream.needs.has_remote_origin)
         };
-        let tiers = self.tiers();
+        let mut tiers = self.tiers();
+        if self.clusters.len() == 2 {
+            tiers.sort();
+        }
         if self.clusters.iter().all(is_independent) { vec![tiers.concat()] } else { tiers }
     }
 

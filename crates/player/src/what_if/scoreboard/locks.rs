@@ -7,7 +7,7 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{PublishOutcome, StreamKey, TrackedMessage};
+use windtunnel_engine::world::results::{HistoryPoint, PublishOutcome, StreamKey, TrackedMessage};
 
 use super::reading::{Measured, Readings, RowSubject, RowValue, sums};
 use super::times::WAIT_RESOLUTION;
@@ -28,6 +28,13 @@ pub(super) struct Lock {
 struct Write<'a> {
     app: &'a Arc<str>,
     message: &'a TrackedMessage,
+}
+
+/// The loss of a lock by an app which believed that it still held it.
+struct UnnoticedLoss<'a> {
+    app: &'a Arc<str>,
+    /// The moment at which another app got the lock meanwhile, or else at which the key was removed.
+    moment: HistoryPoint,
 }
 
 /// Returns the locks that someone has owned.
@@ -73,22 +80,34 @@ pub(super) fn takeovers(run: &SettledRun) -> Readings {
     })
 }
 
-/// Counts, for each app, the renewals that were rejected because the app's key was gone. Until the rejection,
-/// the app believed that it still held the lock.
+/// Counts the unnoticed losses of each app.
 pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
+    sums(losses(run).into_iter().map(|loss| (RowSubject::App(Arc::clone(loss.app)), 1)))
+}
+
+pub(super) fn last_unnoticed_loss(run: &SettledRun) -> Option<HistoryPoint> {
+    losses(run).into_iter().map(|loss| loss.moment).max()
+}
+
+/// Returns a loss for each renewal that was rejected because the app's key was gone.
+fn losses(run: &SettledRun) -> Vec<UnnoticedLoss<'_>> {
+    let writes = writes(run);
     let mut losses = Vec::new();
-    let mut previous: BTreeMap<&str, &TrackedMessage> = BTreeMap::new();
-    for Write { app, message } in writes(run) {
-        let Some(own) = previous.insert(app, message) else { continue };
-        let mut removals = own.originals().filter_map(|place| place.removal.as_ref());
+    let mut previous: BTreeMap<&str, usize> = BTreeMap::new();
+    for (index, Write { app, message }) in writes.iter().enumerate() {
+        let Some(own_index) = previous.insert(app, index) else { continue };
+        let own = writes[own_index].message;
+        let mut removals = own.originals().filter_map(|place| Some(place.removal.as_ref()?.moment));
         if matches!(message.outcome, PublishOutcome::Rejected(_))
             && own.is_acknowledged()
-            && removals.any(|removal| removal.moment < message.answered)
+            && let Some(removed) = removals.find(|moment| *moment < message.answered)
         {
-            losses.push((RowSubject::App(Arc::clone(app)), 1));
+            let mut rivals = writes[own_index + 1..index].iter().map(|write| write.message);
+            let takeover = rivals.find(|it| it.subject == own.subject && it.is_acknowledged());
+            losses.push(UnnoticedLoss { app, moment: takeover.map_or(removed, |it| it.answered) });
         }
     }
-    sums(losses)
+    losses
 }
 
 /// Returns a value for each bucket with a lock. Of several locks in a bucket, it describes the last.

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
-use windtunnel_engine::world::results::{Count, RemovalCause, StreamKey, TrackedMessage};
+use windtunnel_engine::world::results::{
+    Count, HistoryPoint, RemovalCause, StreamKey, TrackedMessage,
+};
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_text::grouped;
 
@@ -49,6 +51,18 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let readings = sums(parts.chain([(RowSubject::Run, unknown)]));
     let is_routine = matches!(count, Count::Acknowledged | Count::Rejected | Count::StillOpen);
     if is_routine { without_stores(without_locks(run, readings)) } else { readings }
+}
+
+/// Returns the moment at which a count of damage last grew.
+pub(super) fn last_grew(run: &SettledRun, count: Count) -> Option<HistoryPoint> {
+    match count {
+        // Its entries have the moments of their acks.
+        Count::Diverged => None,
+        _ if Count::HARM.contains(&count) => {
+            run.world.harms().filter(|harm| harm.kind.count == count).map(|harm| harm.grew).max()
+        }
+        _ => run.results.entries(count).map(|entry| entry.moment).max(),
+    }
 }
 
 /// Returns the unanswered messages, with the number of those that were stored anyway.

@@ -17,6 +17,8 @@ mod unfinished;
 
 use std::collections::BTreeSet;
 
+use windtunnel_engine::world::results::HistoryPoint;
+
 use super::settled::SettledRun;
 use names::Names;
 use reading::{Readings, RowSubject, RowValue};
@@ -85,6 +87,15 @@ impl Scoreboard {
     pub fn has_difference(&self) -> bool {
         self.rows.iter().any(|row| row.differs)
     }
+}
+
+/// Returns the moment at which `run` last suffered a kind of damage that `other` has none of. Of several
+/// kinds, the first row counts.
+pub(super) fn last_damage(run: &SettledRun, other: &SettledRun) -> Option<HistoryPoint> {
+    let suffers = |run, row: &Row| !(row.read)(run).values().all(RowValue::is_zero);
+    let rows = ROWS.iter().filter(|row| row.group == Group::Damage);
+    rows.filter(|row| suffers(run, row) && !suffers(other, row))
+        .find_map(|row| (row.last_grew)(run))
 }
 
 /// Adds a row for each subject that is worth showing, given the readings of both runs.

@@ -1,6 +1,6 @@
 //! The rows of the scoreboard, in their order. Each is a label and a function of one run.
 
-use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::results::{Count, HistoryPoint};
 
 use super::reading::{Readings, RowValue};
 use super::{consumers, locks, messages, reads, times, unfinished};
@@ -24,36 +24,50 @@ pub(super) struct Row {
     pub(super) read: Read,
     /// The value for a subject that only the other run has a reading for.
     pub(super) absent: RowValue,
+    /// Returns the moment at which its damage last grew, if it has one.
+    pub(super) last_grew: LastGrew,
 }
 
 type Read = fn(&SettledRun) -> Readings;
+type LastGrew = fn(&SettledRun) -> Option<HistoryPoint>;
+
+const fn row(group: Group, label: &'static str, read: Read, absent: RowValue) -> Row {
+    Row { group, label, read, absent, last_grew: |_| None }
+}
 
 const fn stopped(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Unfinished, label, read, absent: RowValue::Flag(false) }
+    row(Group::Unfinished, label, read, RowValue::Flag(false))
 }
 
 const fn open(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Unfinished, label, read, absent: RowValue::Count(0) }
+    row(Group::Unfinished, label, read, RowValue::Count(0))
 }
 
-const fn damage(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Damage, label, read, absent: RowValue::Count(0) }
+const fn damage(label: &'static str, read: Read, last_grew: LastGrew) -> Row {
+    Row { group: Group::Damage, label, read, absent: RowValue::Count(0), last_grew }
 }
 
 const fn count(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Other, label, read, absent: RowValue::Count(0) }
+    row(Group::Other, label, read, RowValue::Count(0))
 }
 
 const fn flag(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Other, label, read, absent: RowValue::Flag(false) }
+    row(Group::Other, label, read, RowValue::Flag(false))
 }
 
 const fn measure(label: &'static str, read: Read) -> Row {
-    Row { group: Group::Other, label, read, absent: RowValue::Missing }
+    row(Group::Other, label, read, RowValue::Missing)
 }
 
 /// Returns a row that has the label and the numbers of a count of *Results*.
 macro_rules! results {
+    (damage, $count:ident) => {
+        damage(
+            Count::$count.label(),
+            |run| messages::by_stream(run, Count::$count),
+            |run| messages::last_grew(run, Count::$count),
+        )
+    };
     ($row:ident, $count:ident) => {
         $row(Count::$count.label(), |run| messages::by_stream(run, Count::$count))
     };
@@ -89,8 +103,9 @@ pub(super) static ROWS: &[Row] = &[
     results!(damage, Diverged),
     results!(damage, Repeated),
     results!(damage, Skipped),
-    damage("Orphaned chunks", messages::orphaned_chunks),
-    damage("Undetected lock loss", locks::unnoticed_losses),
+    // Chunks are known to be orphans only at the end.
+    damage("Orphaned chunks", messages::orphaned_chunks, |_| None),
+    damage("Undetected lock loss", locks::unnoticed_losses, locks::last_unnoticed_loss),
     // What became of the messages.
     results!(count, Acknowledged),
     results!(count, Rejected),
