@@ -1,4 +1,4 @@
-//! Files in the format of version 2.0 still play. They are frozen copies of our own, which may change.
+//! Files in the formats of 2.0 and 2.1 still play. They are frozen, unlike our own, which may change.
 
 use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::third_party::{Audience, Review};
@@ -27,9 +27,14 @@ fn the_solution_of_the_frozen_challenge_passes_its_tests() {
 }
 
 #[test]
-fn the_what_ifs_of_the_frozen_talk_are_true() {
-    let lesson = read("talks/frozen.md", &read_text(format!("{FOLDER}/talk.md")));
-    assert_eq!(lesson.what_ifs.len(), 2);
+fn the_what_ifs_of_the_frozen_talks_are_true() {
+    check_what_ifs("talk.md", 2);
+    check_what_ifs("talk-with-freeze.md", 3);
+}
+
+fn check_what_ifs(file: &str, count: usize) {
+    let lesson = read("talks/frozen.md", &read_text(format!("{FOLDER}/{file}")));
+    assert_eq!(lesson.what_ifs.len(), count);
     let mut talk = Autoplay::new(&lesson).unwrap();
     while talk.advance(&mut |_| {}) {}
     let mut outcomes = block_on(async |meter| what_if_check::check(&talk, meter).await);
