@@ -169,6 +169,20 @@ fn a_comparison_opens_at_the_damage_of_one_run_and_its_end_is_one_press_away() {
 }
 
 #[test]
+fn a_frozen_leader_loses_its_lock_unawares_but_a_restarted_one_does_not() {
+    for (title, is_unaware) in [("Freeze instead of crash", true), ("Fault duration", false)] {
+        let mut page = Page::for_lesson("talks/two-candidates.md");
+        let rows = page.what_if.menu(&page.player).rows;
+        let row = rows.into_iter().find(|row| row.title == title).unwrap();
+        let mut choices = row.targets.into_iter().flat_map(|target| target.choices);
+        let change = choices.find(|choice| choice.label == "10 s").unwrap().change;
+        page.command(|what_if, stage| what_if.choose(stage, change));
+        let pair = page.what_if.model().pair.unwrap();
+        assert_eq!(pair.has_damage, is_unaware, "{title}: {:?}", pair.scoreboard);
+    }
+}
+
+#[test]
 fn a_publisher_that_was_stopped_to_settle_a_run_goes_on_after_the_comparison() {
     let mut page = Page::with_one_order();
     page.play(PlayerCommand::SetReducedMotion(true));

@@ -9,7 +9,7 @@ use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Replacement;
 use crate::kernel::{Digest, EventId, ProcId, Span, Time};
 use crate::nats::api::Limit;
-use crate::nats::{Message, Subject};
+use crate::nats::{LAST_SUBJECT_SEQUENCE, Message, Subject};
 use crate::world::{ClusterId, JetStreamId, StreamView, World};
 
 use super::Count;
@@ -231,6 +231,8 @@ pub struct TrackedMessage {
     pub subject: Subject,
     /// The first bytes of its payload.
     pub excerpt: Box<[u8]>,
+    /// The last sequence that it expected on its subject: the revision of an update, or 0 for a create.
+    pub expected_subject_seq: Option<u64>,
     /// The moment of its first publish.
     pub published: HistoryPoint,
     /// The number of its publishes; 0 while it waits for a connection.
@@ -324,10 +326,12 @@ impl PublishOutcome {
 
 impl TrackedMessage {
     pub(super) fn new(client: Option<Arc<str>>, message: &Message, moment: HistoryPoint) -> Self {
+        let expected = message.header(LAST_SUBJECT_SEQUENCE);
         Self {
             client,
             subject: Arc::clone(&message.subject),
             excerpt: message.payload.iter().take(EXCERPT_BYTES).copied().collect(),
+            expected_subject_seq: expected.and_then(|text| text.parse().ok()),
             published: moment,
             tries: 1,
             outcome: PublishOutcome::Sent,

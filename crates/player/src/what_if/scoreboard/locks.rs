@@ -97,7 +97,9 @@ fn losses(run: &SettledRun) -> Vec<UnnoticedLoss<'_>> {
     for (index, Write { app, message }) in writes.iter().enumerate() {
         let Some(own_index) = previous.insert(app, index) else { continue };
         let own = writes[own_index].message;
-        let mut removals = own.originals().filter_map(|place| Some(place.removal.as_ref()?.moment));
+        // An app that has crashed or stepped down knows that it does not lead, and tries a create.
+        let renewed = own.originals().filter(|it| message.expected_subject_seq == Some(it.id.seq));
+        let mut removals = renewed.filter_map(|place| Some(place.removal.as_ref()?.moment));
         if matches!(message.outcome, PublishOutcome::Rejected(_))
             && own.is_acknowledged()
             && let Some(removed) = removals.find(|moment| *moment < message.answered)
