@@ -66,7 +66,8 @@ pub(crate) fn FigureFilesForm() -> impl IntoView {
             {download_button(DOWNLOAD, contents)}
             <p>
                 "It has only the files that figures need. Put its folder "<code translate="no">"windtunnel"</code>
-                " beside your pages. It plays your figures, and ours by name."
+                " among your site's static files, and let the script's path lead there from every page. "
+                "It plays your figures, and ours by name."
             </p>
         </div>
     }

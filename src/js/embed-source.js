@@ -3,6 +3,10 @@
 
 /** The end of the name of a figure's light image. Its other files have the same beginning. */
 const LIGHT_IMAGE = /-light\.svg$/;
+/** The error for an image beside which the figure's text cannot be found. */
+export const RENAMED_IMAGE =
+  "This figure's text cannot be found, because the name of its image does not end in -light.svg. " +
+  "If your site generator renames images, keep the figure's files with your static ones.";
 /** A fenced block that no Markdown processor has seen, as in a page of plain HTML. */
 const RAW_BLOCK = /^(`{3,}).*\n([\s\S]*\n)\1\s*$/;
 
@@ -51,7 +55,11 @@ export async function fetchLesson(src) {
     throw error("Check the connection. A file on another site needs CORS headers.");
   });
   const rename = url.pathname.endsWith(".md") ? " If your site converts .md files, name it .txt." : "";
-  if (!response.ok) throw error(`The server returned ${response.status}. Check the path in src.${rename}`);
+  if (!response.ok) {
+    throw error(
+      `The server returned ${response.status}. Check the path of the file, or of its image.${rename}`,
+    );
+  }
   const text = await response.text();
   if (/^\s*---/.test(text)) return text;
   if (/^\s*</.test(text)) throw error(`It is a web page, not Markdown.${rename}`);

@@ -7,7 +7,7 @@
 
 import { addPaper, Cover } from "./embed-image.js";
 import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeAround } from "./embed-page.js";
-import { besideImage, blockIn, editorLink, fetchLesson } from "./embed-source.js";
+import { besideImage, blockIn, editorLink, fetchLesson, RENAMED_IMAGE } from "./embed-source.js";
 import { Tick } from "./embed-tick.js";
 
 (() => {
@@ -68,6 +68,16 @@ import { Tick } from "./embed-tick.js";
   function contentOf(address) {
     const { pathname, searchParams, hash } = new URL(address);
     return JSON.stringify([pathname.replace(/\.html$/, ""), searchParams.get("s"), hash]);
+  }
+
+  /**
+   * Returns whether a server has dropped the query along with the extension, as `docusaurus serve` does.
+   * @param {string | undefined} address The frame's own address.
+   * @param {string} wanted
+   */
+  function hasLostQuery(address, wanted) {
+    const { pathname, search } = new URL(address ?? wanted);
+    return search === "" && !pathname.endsWith(".html") && wanted.includes(".html?");
   }
 
   /**
@@ -330,6 +340,9 @@ import { Tick } from "./embed-tick.js";
       const printed = image?.src || ours;
       if (printed) addPaper(this.#root, this.#imageStyle, printed);
       if (!image || this.#frame?.isConnected || this.#outbox.length > 0) return this.#load();
+      if (!this.#namesContent() && this.#block === undefined && this.#file() === undefined) {
+        return this.#fail(RENAMED_IMAGE);
+      }
       const onStart = () => {
         this.#load({ isPressed: true });
         this.#frame?.focus({ preventScroll: true });
@@ -379,6 +392,15 @@ import { Tick } from "./embed-tick.js";
       fetchLesson(file).then(open, (error) => frame === this.#frame && this.#fail(error.message));
     }
 
+    /** Loads the frame again, from the address to which its server has redirected it. */
+    #loadWithoutExtension() {
+      const frame = this.#frame;
+      if (!frame) return;
+      frame.remove();
+      frame.src = frame.src.replace(".html?", "?");
+      this.#root.prepend(frame);
+    }
+
     /** @param {string} why */
     #clear(why) {
       for (const { reject } of this.#stateRequests.values()) reject(new Error(why));
@@ -412,7 +434,7 @@ import { Tick } from "./embed-tick.js";
      */
     async #failInSource(message) {
       const block = this.#block;
-      const alert = this.#fail(`${this.#file() ?? "The block of code"}: ${message}`);
+      const alert = this.#fail(`${this.#file() ?? this.#title()}: ${message}`);
       if (block !== undefined && this.#hasEditor) alert.append("\n", await editorLink(block, SITE));
     }
 
@@ -518,6 +540,8 @@ import { Tick } from "./embed-tick.js";
       if (!isOurOrigin(sender)) return;
       if (message.type === "ready") {
         const isOurContent = contentOf(message.address ?? this.#frame.src) === contentOf(this.#frame.src);
+        if (isOurContent && hasLostQuery(message.address, this.#frame.src))
+          return this.#loadWithoutExtension();
         this.#hasEditor = message.hasEditor === true;
         // A simulator that has shown other content is not trusted again.
         if (!isOurContent) this.#origin = undefined;

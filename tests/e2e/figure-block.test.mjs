@@ -1,15 +1,20 @@
 // A figure whose source is a block of code in its page, as Markdown processors and highlighters write it.
 // mkdocs.test.mjs has a real generator.
 
-import { coursePage, example, frameOf } from "./support/course.mjs";
+import {
+  blockSource,
+  blockWithScript,
+  coursePage,
+  escaped,
+  example,
+  frameOf,
+  inElement,
+} from "./support/course.mjs";
 import { test as base, expect } from "./support/fixtures.mjs";
 import { button, visit } from "./support/page.mjs";
 
-const [, SOURCE] = /````text\n([\s\S]*)````/.exec(example("figure-block"));
+const SOURCE = blockSource();
 const EDITOR = { name: "Your lesson, in Markdown" };
-
-const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-const inElement = (code) => `<wind-tunnel figure><pre><code>${code}</code></pre></wind-tunnel>`;
 
 const test = base.extend({
   /** Opens a page with the script and this HTML. It keeps the messages of all errors in `errors`. */
@@ -61,6 +66,23 @@ test("an error takes the block's place, fires an event, and leads to the editor"
   const link = alerts.first().getByRole("link", { name: "Open it in the editor" });
   await visit(page, await link.getAttribute("href"));
   await expect(page.getByRole("textbox", EDITOR)).toHaveValue(unreadable);
+});
+
+test("an image that a generator has renamed is an error", async ({ page, openCourse }) => {
+  await openCourse('<wind-tunnel figure><img src="data:image/svg+xml,<svg/>" alt="Renamed"></wind-tunnel>');
+  await expect(page.getByRole("alert")).toContainText("does not end in -light.svg");
+  expect(await page.evaluate(() => errors.length)).toBe(1);
+});
+
+test("a figure stays a figure on a server that drops the query when it redirects", async ({
+  page,
+  serve,
+}) => {
+  const pages = { "/": coursePage(blockWithScript("/windtunnel/")), "/favicon.ico": "" };
+  await page.goto((await serve({ prefix: "/windtunnel/", pages, cleanUrls: true })).origin);
+  const frame = page.frameLocator("iframe");
+  await button(frame, "Publish an order").click();
+  await expect(frame.locator(".figure__picture")).toContainText("order 1");
 });
 
 test("a draft whose preview did not finish waits for a press", async ({ page, context }) => {

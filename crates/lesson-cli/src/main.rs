@@ -71,7 +71,8 @@ fn main() -> Result<ExitCode> {
 
 fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
     let text = fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
-    Ok(Arc::new(Lesson::parse(file, &text)?))
+    // The file of a figure from *Publish* begins with a byte order mark.
+    Ok(Arc::new(Lesson::parse(file, text.trim_start_matches('\u{feff}'))?))
 }
 
 /// Plays a lesson and prints a report.

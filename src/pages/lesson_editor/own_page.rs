@@ -121,7 +121,7 @@ fn figure_form(
         <Show when=move || has_images.get()>
             <div class="package">
                 <p>
-                    "Put the three files into one folder of your site, and correct the image's path above. "
+                    "Put the three files among your site's static files, and correct the image's path above. "
                     "The images show the figure's first moment, so download them again when that changes."
                 </p>
                 {download_button("Download the figure's files", files)}

@@ -35,6 +35,17 @@ export function example(name, site = "") {
   return found[0].code.replaceAll("https://HOST/PATH/", site);
 }
 
+/** Returns the figure that the guide writes as a fenced block. */
+export const blockSource = () => /````text\n([\s\S]*)````/.exec(example("figure-block"))[1];
+
+export const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+
+/** Returns the HTML that Markdown makes of a figure's block, for code that is already escaped. */
+export const inElement = (code) => `<wind-tunnel figure><pre><code>${code}</code></pre></wind-tunnel>`;
+
+/** Returns the HTML of the guide's block, with the script that plays it. */
+export const blockWithScript = (site) => example("figure-script", site) + inElement(escaped(blockSource()));
+
 /** Returns a whole page. Its head stays open, so that the HTML may begin with a <meta>. */
 export const coursePage = (html) =>
   `<!doctype html><html lang="en"><meta charset="utf-8"><title>A course</title>${html}`;

@@ -50,7 +50,8 @@ async function packAll(folder) {
  * when half of a WebAssembly module has been sent; if it fails, the connection breaks. `headers` go with
  * every file. `read` returns the bytes of a file in place of the disk, or throws for a 404. `gzip` compresses
  * as GitHub Pages does. With `tls`, a key and its certificate, it speaks HTTPS. The result's `served` lists
- * the files that were sent, with their bytes.
+ * the files that were sent, with their bytes. With `cleanUrls`, it redirects page.html to page, and drops the
+ * query, as `docusaurus serve` does.
  *
  * Another port is another origin, but the same site. The `hostname` "localhost" makes it another site.
  */
@@ -76,7 +77,11 @@ export async function startHost(options = {}) {
       response.writeHead(200, { ...headers, "Content-Type": TYPES[".html"] }).end(pages[path]);
       return;
     }
-    const file = fileFor(path, prefix);
+    if (options.cleanUrls && path.endsWith(".html")) {
+      response.writeHead(301, { Location: path.replace(/\.html$/, "") }).end();
+      return;
+    }
+    const file = fileFor(options.cleanUrls && !extname(path) ? `${path}.html` : path, prefix);
     try {
       if (file === null) throw new Error("outside");
       const body = packed ? packed.get(file) : await read(file);

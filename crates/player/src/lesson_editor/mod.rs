@@ -33,7 +33,7 @@ pub fn file_name(text: &str) -> String {
 /// Returns the name of a file with this title, without its extension.
 pub fn file_stem(title: &str) -> String {
     let title = title.to_lowercase();
-    let words = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let words = title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
     match words.take(8).collect::<Vec<_>>().join("-").as_str() {
         "" => "my-lesson".to_owned(),
         stem => stem.to_owned(),
@@ -127,7 +127,8 @@ mod tests {
     fn a_file_is_named_after_the_title() {
         assert_eq!(file_name(TEMPLATE), "my-first-lesson.md");
         assert_eq!(file_name("title: ../Why \"acks\"?"), "why-acks.md");
-        assert_eq!(file_name("title: 流"), "my-lesson.md");
+        assert_eq!(file_name("title: Zurück, 流"), "zurück-流.md");
+        assert_eq!(file_name("title: ?"), "my-lesson.md");
     }
 
     #[test]
