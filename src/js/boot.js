@@ -194,8 +194,17 @@
     root.dataset.unasked = "";
   }
 
+  /** Keeps a screen reader from announcing the download of a figure that its user has not come to. */
+  function announceProgressIfFocused() {
+    if (!("figure" in root.dataset) || !byId("loaded")) return;
+    const isFocused = document.hasFocus();
+    progressBar().setAttribute("aria-hidden", String(!isFocused));
+    progressBar().labels[0].setAttribute("aria-live", isFocused ? "polite" : "off");
+  }
+
   async function load() {
     delete root.dataset.unasked;
+    parsed.then(announceProgressIfFocused);
     if ("loading" in root.dataset) return;
     root.dataset.loading = "";
     parsed.then(() => byId("loading")?.toggleAttribute("hidden", "failed" in root.dataset));

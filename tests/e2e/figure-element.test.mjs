@@ -183,7 +183,7 @@ test("Publish gives all that a figure needs, and its image waits for one press",
     await expect(image).toHaveCount(0);
     expect(await element.boundingBox()).toEqual(before);
     await page.keyboard.press("Tab");
-    await expect(frame.getByRole("application")).toBeFocused();
+    await expect(frame.getByRole("toolbar")).toBeFocused();
     await page.keyboard.press("Tab");
     await expect(button(frame, "Buy")).toBeFocused();
     await page.keyboard.press("Enter");

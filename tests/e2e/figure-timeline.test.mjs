@@ -81,10 +81,10 @@ test("the picture answers the mouse and the arrow keys", async ({ page }) => {
   await expect(tooltip).toContainText("Message 1 in TASKS");
   await caption(frame).hover();
   await expect(tooltip).toHaveCount(0);
-  await frame.getByRole("application").press("ArrowRight");
+  await frame.getByRole("toolbar").press("ArrowRight");
   await expect(tooltip).toContainText("shop");
   await expect(announced(frame)).toContainText("An app that");
-  await frame.getByRole("application").press("Escape");
+  await frame.getByRole("toolbar").press("Escape");
   await expect(tooltip).toHaveCount(0);
 });
 

@@ -1,6 +1,6 @@
-// One lesson and one embed in the system's Firefox.
+// A lesson, an embed and a figure in the system's Firefox.
 
-import { coursePage, example, learn, start, TEMPLATE } from "./support/course.mjs";
+import { blockWithScript, coursePage, example, learn, start, TEMPLATE } from "./support/course.mjs";
 import { test } from "./support/fixtures.mjs";
 
 // In one worker, so that Firefox starts only once.
@@ -36,4 +36,24 @@ test("an author's lesson in a page of another site gets its tick in Firefox", as
   await page.waitForSelector("wind-tunnel >>> [role=status]:empty");
   await learn(frame);
   await page.waitForSelector("wind-tunnel >>> ::-p-text(Lesson completed)", { visible: true });
+});
+
+test("a figure in a fenced block is stepped back and explained in Firefox", { tag: "@full" }, async ({
+  firefoxPage: page,
+  site,
+  serve,
+}) => {
+  const pages = { "/": coursePage(blockWithScript(site.url)), "/favicon.ico": "" };
+  await page.goto((await serve({ pages, hostname: "localhost", cors: false })).origin);
+  const frame = await page.waitForFrame((one) => one.url().includes("embed=1"));
+  await frame.locator("button::-p-text(Publish an order)").click();
+  await frame.waitForSelector(".timeline__label::-p-text(ack)");
+  await frame.focus("[role=toolbar]");
+  await page.keyboard.press("ArrowRight");
+  await frame.waitForSelector("[role=tooltip]::-p-text(shop)", { visible: true });
+  await frame.focus("[role=slider]");
+  await page.keyboard.press("Home");
+  await frame.waitForSelector(".figure__caption::-p-text(ORDERS is empty)");
+  await page.keyboard.press("ArrowRight");
+  await frame.waitForSelector(".motion .packet");
 });

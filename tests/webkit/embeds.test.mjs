@@ -2,7 +2,16 @@
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { coursePage, example, folderWith, learn, start, TEMPLATE } from "../e2e/support/course.mjs";
+import { Key } from "selenium-webdriver";
+import {
+  blockWithScript,
+  coursePage,
+  example,
+  folderWith,
+  learn,
+  start,
+  TEMPLATE,
+} from "../e2e/support/course.mjs";
 import { DIST } from "../e2e/support/host.mjs";
 import { PLATFORM_FILES, pack } from "../e2e/support/scorm.mjs";
 import { started } from "../e2e/support/wait.mjs";
@@ -30,6 +39,22 @@ test("an author's lesson in a plain embed gets its tick", async ({ webkit, site,
   await webkit.waitForFunction(() =>
     document.querySelector("wind-tunnel").shadowRoot.textContent.includes("Lesson completed"),
   );
+});
+
+test("a figure in a fenced block is stepped back and explained", { tag: "@full" }, async ({
+  webkit,
+  site,
+  openCourse,
+}) => {
+  await openCourse(blockWithScript(site.url));
+  await webkit.locator(".controls button").press(Key.ENTER);
+  await webkit.waitForSelector(".timeline__label", "ack");
+  await webkit.locator("[role=toolbar]").press(Key.ARROW_RIGHT);
+  await webkit.waitForSelector("[role=tooltip]", "shop");
+  await webkit.locator("[role=slider]").press(Key.HOME);
+  await webkit.waitForSelector(".figure__caption", "ORDERS is empty");
+  await webkit.locator("[role=slider]").press(Key.ARROW_RIGHT);
+  await webkit.waitForSelector(".motion .packet");
 });
 
 test("a sandboxed embed starts, and runs a program", { tag: "@full" }, async ({

@@ -85,8 +85,10 @@ pub(super) fn Picture() -> impl IntoView {
         <div
             class="figure__stage"
             id="stage"
-            role="application"
-            aria-label="Picture. The arrow keys explain its parts."
+            // Orca passes the arrow keys on to a toolbar, but not to an application in a frame.
+            role="toolbar"
+            aria-roledescription="picture"
+            aria-label="The arrow keys explain each part"
             tabindex="0"
             node_ref=stage
             on:pointermove=on_move
