@@ -18,7 +18,7 @@ const TOOLS_MS: u32 = 2_500;
 
 /// Handles a key of the remote control. Past its ends, a presentation in a frame hands the key to its host.
 pub(super) fn press(player: PlayerHandle, loader: Loader, direction: Direction) {
-    // The console covers the stage, and would keep the keys.
+    // The console would keep the keys.
     if query::<web_sys::Element>(".console__input:focus").is_some() {
         player.drawer_tab.set(None);
         focus::move_to_stage();

@@ -1,5 +1,5 @@
-// Presentations: everything can be read from the last row, one key leads through a talk, and nothing shifts
-// when tools or panels appear. The slides and stages of all talks are tested natively, in
+// Presentations: everything can be read from the last row, one key leads through a talk, tools shift
+// nothing, and panels cover nothing. The slides and stages of all talks are tested natively, in
 // tests/scenarios/lessons.
 
 import { readFileSync } from "node:fs";
@@ -24,13 +24,13 @@ async function press(page, key) {
 
 /** Presses Page down until the takeaway is shown, and calls `look` at every slide. */
 async function toTakeaway(page, look) {
-  for (let presses = 0; presses <= 12; presses += 1) {
+  for (let presses = 0; presses <= 13; presses += 1) {
     await expect(slide(page)).not.toBeEmpty();
     await look(presses);
     if (await takeaway(page).count()) return;
     await press(page, "PageDown");
   }
-  throw new Error("no takeaway after twelve presses");
+  throw new Error("no takeaway after thirteen presses");
 }
 
 /** The size of the smallest text on the stage and that of the slide, as they are on the screen. */
@@ -64,6 +64,18 @@ const places = (page) =>
       part.getBoundingClientRect().toJSON(),
     ),
   );
+
+/** Returns the parts of the picture that a panel covers, or that are outside the stage. */
+const coveredBy = (panel) =>
+  panel.evaluate((panel) => {
+    const cover = panel.getBoundingClientRect();
+    const stage = document.querySelector(".stage").getBoundingClientRect();
+    const isBeside = (box) => box.right <= cover.left || box.left >= cover.right;
+    const isInside = (box) =>
+      box.left >= stage.left && box.right <= stage.right && box.bottom <= stage.bottom;
+    const boxes = [...document.querySelectorAll(".cluster__panel")].map((it) => it.getBoundingClientRect());
+    return boxes.filter((box) => !isBeside(box) || !isInside(box)).map((box) => box.toJSON());
+  });
 
 for (const height of [720, 1080]) {
   test(`every short talk can be read on ${height} lines`, { tag: "@full" }, async ({ page }) => {
@@ -126,7 +138,7 @@ test("a speaker opens panels, asks a question, and breaks something on request",
   await expect(page.locator(".step").first()).toBeAttached();
   await rest(page);
 
-  await test.step("tools appear with the pointer and panels with their keys, and nothing shifts", async () => {
+  await test.step("tools appear with the pointer and panels with their keys, beside the picture", async () => {
     const before = await places(page);
     const bar = page.locator(".work__bar");
     await expect(bar).toHaveCSS("opacity", "0");
@@ -155,7 +167,7 @@ test("a speaker opens panels, asks a question, and breaks something on request",
       await page.keyboard.press(key);
       await expect(panel).toBeVisible();
       await drawn(page);
-      expect(await places(page), `with ${panel}`).toEqual(before);
+      await expect.poll(() => coveredBy(panel), `with ${panel}`).toEqual([]);
       if (key === "4") {
         await expect(page.locator(".console__input")).toBeFocused();
         await page.keyboard.press("Escape");
@@ -191,6 +203,16 @@ test("a speaker opens panels, asks a question, and breaks something on request",
   await test.step("a click opens the menu of a server, and one key the faults", async () => {
     await expectWholeMenu(page);
     await breakLeader(page);
+  });
+
+  await test.step("Escape closes a menu first, even if that has lost the focus", async () => {
+    const panel = page.locator(".fault-list .popover__panel");
+    await page.keyboard.press("f");
+    await expect(panel).toBeVisible();
+    await page.evaluate(() => document.activeElement.blur());
+    await page.keyboard.press("Escape");
+    await expect(panel).toBeHidden();
+    await expect(page.locator(".page.present")).toBeVisible();
   });
 });
 

@@ -89,6 +89,22 @@ test("a what-if compares a talk with R1; a key switches, and a reload keeps the 
   await expect(page.getByText("is about to publish an order").first()).toBeVisible();
 });
 
+test("a comparison opens at the damage of one run, and its numbers are one press away", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await open(page, "talk-two-candidates.html?present=1");
+  await page.keyboard.press("w");
+  await button(page, "Something else…").click();
+  await button(page.locator(".what-if__row", { hasText: "Freeze instead" }), "10 s").click();
+  await shown(page, "damage");
+  const pictures = page.getByTestId("outcomes").getByRole("img");
+  await expect(pictures).toContainText(["crashed", "leader, rev 1"]);
+  await expect(page.getByTestId("caption")).toContainText("What if: billing-2 becomes the leader");
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await page.keyboard.press("PageDown");
+  await shown(page, "numbers");
+  await expect(values(page, "Undetected lock loss")).toHaveText(["0", /1/]);
+});
+
 test("a wrong value says what would be right, and an unsaved action in the changed run is announced", async ({
   page,
 }) => {

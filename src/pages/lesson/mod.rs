@@ -48,8 +48,8 @@ pub(super) fn LessonColumn(
     let panels = expect_context::<Panels>();
     let screen = expect_context::<Screen>();
     // The tab that a step needs opens when it begins, and closes with it. *Results* stays open, since it is
-    // about all steps. In a presentation it covers the stage, so there it stays only if the presenter has
-    // opened it. On a phone, the learner opens each tab.
+    // about all steps. In a presentation it takes a third of the stage, so there it stays only if the
+    // presenter has opened it. On a phone, the learner opens each tab.
     let current = Memo::new(move |_| lesson.get().map(|view| (view.step, view.panels)));
     Effect::new(move |before: Option<Option<(usize, NeededPanels)>>| {
         // What is loading may turn out to be no lesson, and then this column must not close the drawer.
