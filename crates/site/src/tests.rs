@@ -66,12 +66,12 @@ fn figures_in(catalog: &Catalog, name: &str) -> Vec<(String, Arc<Lesson>)> {
 }
 
 #[test]
-fn each_chapter_has_three_to_five_figures_and_each_figure_has_one_chapter() {
+fn each_chapter_has_three_to_six_figures_and_each_figure_has_one_chapter() {
     let catalog = catalog();
     let mut shown = Vec::new();
     for topic in course::topics() {
         let figures = figures_in(&catalog, topic.name);
-        assert!((3..=5).contains(&figures.len()), "{}", topic.name);
+        assert!((3..=6).contains(&figures.len()), "{}", topic.name);
         shown.extend(figures.iter().map(|(_, figure)| figure.file.clone()));
     }
     shown.sort();

@@ -21,7 +21,13 @@ pub(super) fn changed<'a>(
     // A switch for several apps leaves some of them as they were.
     let is_switched = has_changed("running")
         || (changes.is_empty() && matches!(behaviour, Behaviour::Publisher(_)));
-    let topic = if is_switched { Topic::AppSwitched } else { Topic::AppChanges };
+    let topic = if !is_switched {
+        Topic::AppChanges
+    } else if behaviour.is_running() {
+        Topic::AppSwitchedOn
+    } else {
+        Topic::AppSwitchedOff
+    };
     let apps = Word::ChangedApps;
     match (behaviour, changes) {
         // The rate is no promise, because a publisher waits for each ack.

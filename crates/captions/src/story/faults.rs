@@ -3,7 +3,7 @@
 use windtunnel_engine::client::{Activity, Call, CallOutcome, Client, Note};
 use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{EventKind, Loss, OneShotFault, ProcId, ProcState};
-use windtunnel_engine::server::Timer;
+use windtunnel_engine::server::{Condition, Timer};
 use windtunnel_engine::world::{self, Growth, NodeInput, NodeTimer};
 use windtunnel_query::events::notes::client_note;
 use windtunnel_query::streams::stream_content::newest;
@@ -76,6 +76,7 @@ pub(super) fn describe_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             tell!(Topic::AckLossSet, "The next ack to or from {me} will be dropped")
         }
         EventKind::OneShotSet { .. } => exact(Topic::FaultSet),
+        EventKind::Input(NodeInput::Condition(Condition::Disk(_))) => exact(Topic::DiskChanges),
         EventKind::Input(NodeInput::Condition(_)) => exact(Topic::ConditionChanges),
         _ => None,
     }

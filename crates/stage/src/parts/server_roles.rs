@@ -89,7 +89,7 @@ pub(super) fn add(
         && let messages @ 1.. = unsynced(world, replica)
         && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
     {
-        let text = format!("{} not on disk", grouped(messages));
+        let text = format!("{} to flush", grouped(messages));
         details.push(Detail { text, tone: Tone::Faint });
     }
 

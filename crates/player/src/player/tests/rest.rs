@@ -125,8 +125,10 @@ fn check_outlook(player: &mut Player) -> Result<(), String> {
 fn check_captions(player: &Player) -> Result<(), String> {
     for story in player.playback.timeline.moments().all().iter().filter_map(|it| it.story.as_ref())
     {
-        let is_armed =
-            matches!(story.topic, Topic::AckLossSet | Topic::FaultSet | Topic::ConditionChanges);
+        let is_armed = matches!(
+            story.topic,
+            Topic::AckLossSet | Topic::FaultSet | Topic::ConditionChanges | Topic::DiskChanges
+        );
         if !is_armed && story.caption.text().contains(" will ") {
             return Err(format!("a caption predicts: {}", story.caption.text()));
         }
