@@ -26,7 +26,13 @@ pub(crate) fn Caption() -> impl IntoView {
     let story = Memo::new(move |_| player.model.read().caption.clone());
     let details = Memo::new(move |_| player.model.read().details.clone().unwrap_or_default());
     let has_details = Memo::new(move |_| details.with(|details| !details.spans.is_empty()));
-    let pending_note = Memo::new(move |_| player.model.read().playback.outlook.clone());
+    let pending_note = Memo::new(move |_| {
+        // It would ask for Play, while two runs are shown side by side.
+        if player.shows_outcomes() {
+            return None;
+        }
+        player.model.read().playback.outlook.clone()
+    });
     // The button is offered while following, and after a publish unless *Skip ahead* is shown. For any other
     // message, the inspector's journey has it.
     let offers_follow = Memo::new(move |_| {

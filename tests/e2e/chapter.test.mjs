@@ -90,7 +90,7 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
     await page.goto(host.url + CHAPTER);
     const race = await scrollTo("race");
     await button(race, "Both change the price").click();
-    await expect(race.locator(".figure__caption", { hasText: "14" })).toBeVisible();
+    await expect(race.locator(".figure__caption", { hasText: "A mug still costs 14" })).toBeVisible();
     await expect(page.locator("#key-value-race + p")).not.toHaveClass("veiled");
     await expect(button(await scrollTo("ttl"), "Pause")).toBeVisible();
   });

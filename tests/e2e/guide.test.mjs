@@ -19,7 +19,7 @@ import { DIST } from "./support/host.mjs";
 
 /** The examples that need more than a page, and the files that run them. */
 const ELSEWHERE = {
-  "figure-block": "figure-block",
+  "figure-block": "mkdocs",
   "figure-script": "figure-block",
   "figure-file": "figure-element",
   "figure-controls": "figure-element",

@@ -203,6 +203,9 @@ test("a speaker opens panels, asks a question, and breaks something on request",
   await test.step("a click opens the menu of a server, and one key the faults", async () => {
     await expectWholeMenu(page);
     await breakLeader(page);
+    const notice = await page.locator(".notice", { hasText: "experimenting" }).boundingBox();
+    const stage = await page.locator(".stage").boundingBox();
+    expect(notice.y, "the notice is below the stage").toBeGreaterThanOrEqual(stage.y + stage.height);
   });
 
   await test.step("Escape closes a menu first, even if that has lost the focus", async () => {

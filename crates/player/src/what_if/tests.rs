@@ -169,6 +169,16 @@ fn a_comparison_opens_at_the_damage_of_one_run_and_its_end_is_one_press_away() {
 }
 
 #[test]
+fn a_run_that_escapes_damage_by_stopping_is_compared_at_the_end() {
+    let mut page = Page::for_lesson("talks/leader-dies-before-the-ack.md");
+    page.choose("R2");
+    let pair = page.what_if.model().pair.unwrap();
+    assert_eq!(pair.shows_both, Some(ComparedAt::End));
+    let marked = |run: usize| pair.scoreboard.rows.iter().any(|row| row.cells[run].is_damage);
+    assert!(marked(0) && marked(1), "{:?}", pair.scoreboard);
+}
+
+#[test]
 fn a_frozen_leader_loses_its_lock_unawares_but_a_restarted_one_does_not() {
     for (title, is_unaware) in [("Freeze instead of crash", true), ("Fault duration", false)] {
         let mut page = Page::for_lesson("talks/two-candidates.md");

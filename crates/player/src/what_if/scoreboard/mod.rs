@@ -58,7 +58,7 @@ pub struct ScoreCell {
     pub text: String,
     /// The stream or app at which a longest time was measured, unless that is clear.
     pub subject: Option<String>,
-    /// True if it counts damage, and is not zero.
+    /// True if it counts damage or tells of an outage, and is not zero.
     pub is_damage: bool,
 }
 
@@ -70,7 +70,7 @@ impl Scoreboard {
         for row in ROWS {
             add_rows(&mut rows, row, &runs.map(row.read), &names);
         }
-        if !rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_damage) {
+        if !rows_of(Group::Damage).any(|row| runs.iter().any(|run| suffers(run, row))) {
             let zero = ScoreCell { text: "0".to_owned(), subject: None, is_damage: false };
             rows.push(ScoreRow {
                 label: NO_DAMAGE,
@@ -90,12 +90,24 @@ impl Scoreboard {
 }
 
 /// Returns the moment at which `run` last suffered a kind of damage that `other` has none of. Of several
-/// kinds, the first row counts.
+/// kinds, the first row counts. Returns none if only `other` ends in an outage: it may have been spared the
+/// damage only because it has stopped, and would look like the better run.
 pub(super) fn last_damage(run: &SettledRun, other: &SettledRun) -> Option<HistoryPoint> {
-    let suffers = |run, row: &Row| !(row.read)(run).values().all(RowValue::is_zero);
-    let rows = ROWS.iter().filter(|row| row.group == Group::Damage);
-    rows.filter(|row| suffers(run, row) && !suffers(other, row))
+    if rows_of(Group::Outage).any(|row| suffers(other, row) && !suffers(run, row)) {
+        return None;
+    }
+    rows_of(Group::Damage)
+        .filter(|row| suffers(run, row) && !suffers(other, row))
         .find_map(|row| (row.last_grew)(run))
+}
+
+fn rows_of(group: Group) -> impl Iterator<Item = &'static Row> {
+    ROWS.iter().filter(move |row| row.group == group)
+}
+
+/// Returns whether a run has a reading other than zero in a row.
+fn suffers(run: &SettledRun, row: &Row) -> bool {
+    !(row.read)(run).values().all(RowValue::is_zero)
 }
 
 /// Adds a row for each subject that is worth showing, given the readings of both runs.
@@ -113,7 +125,7 @@ fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names
         let cell = |value: &RowValue| ScoreCell {
             text: value.format(),
             subject: value.measured_at().and_then(|subject| names.name(subject)),
-            is_damage: row.group == Group::Damage && !value.is_zero(),
+            is_damage: matches!(row.group, Group::Outage | Group::Damage) && !value.is_zero(),
         };
         rows.push(ScoreRow {
             label: row.label,

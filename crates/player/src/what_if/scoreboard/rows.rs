@@ -11,6 +11,8 @@ use crate::what_if::settled::SettledRun;
 pub(super) enum Group {
     /// Stopped or unfinished work at the end. Shown even if it is equal, unless it is zero.
     Unfinished,
+    /// A stream, consumer or app that cannot go on at the end. Shown like [`Self::Unfinished`], and in red.
+    Outage,
     /// Lost, missed or repeated work. Shown like [`Self::Unfinished`], and in red.
     Damage,
     /// Shown only if the runs differ.
@@ -37,6 +39,10 @@ const fn row(group: Group, label: &'static str, read: Read, absent: RowValue) ->
 
 const fn stopped(label: &'static str, read: Read) -> Row {
     row(Group::Unfinished, label, read, RowValue::Flag(false))
+}
+
+const fn outage(label: &'static str, read: Read) -> Row {
+    row(Group::Outage, label, read, RowValue::Flag(false))
 }
 
 const fn open(label: &'static str, read: Read) -> Row {
@@ -77,10 +83,10 @@ macro_rules! results {
 pub(super) static ROWS: &[Row] = &[
     // What is stopped or unfinished at the end.
     stopped("Program still running, so counts can change", unfinished::programs),
-    stopped("Stream stopped at the end", unfinished::streams),
-    stopped("Consumer stopped at the end", unfinished::consumers),
+    outage("Stream stopped at the end", unfinished::streams),
+    outage("Consumer stopped at the end", unfinished::consumers),
     stopped("Blocked by max ack pending at the end", unfinished::blocked_consumers),
-    stopped("App stuck at the end", unfinished::apps),
+    outage("App stuck at the end", unfinished::apps),
     stopped("Still trying to publish at the end", unfinished::publishers),
     stopped("Still busy when the run was cut off", unfinished::run),
     results!(open, Unreachable),
