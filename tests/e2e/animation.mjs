@@ -1,16 +1,18 @@
-// Makes the README's animation: node tests/e2e/animation.mjs [file], after cargo xtask build.
+// Makes the README's animation and its still: node tests/e2e/animation.mjs [folder], after cargo xtask build.
 // The page's clock stands still between two frames, so the film is as smooth on a slow machine.
 
 import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { crc32 } from "node:zlib";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
-import { button, caption } from "./support/page.mjs";
+import { button } from "./support/page.mjs";
 import { PATIENCE, started } from "./support/wait.mjs";
 
-const FILE = process.argv[2] ?? fileURLToPath(new URL("../../docs/playground.png", import.meta.url));
-const SIZE = { width: 1100, height: 720 };
+const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
+/** The space above and beside the figure, in pixels. */
+const MARGIN = 12;
 /** How much time passes on the page from frame to frame, and how long a frame is shown. */
 const STEP_MS = 100;
 const SHOWN_MS = 80;
@@ -73,13 +75,23 @@ async function changed(png) {
 const host = await startHost();
 const browser = await launch();
 try {
-  const page = await browser.newPage({ ...SURROUNDINGS, viewport: SIZE });
+  const page = await browser.newPage(SURROUNDINGS);
   page.setDefaultTimeout(PATIENCE);
   await page.addInitScript(hideServiceWorkers);
   const cutter = await browser.newPage();
-  await page.goto(`${host.url}playground-streams.html?embed=1&start=auto&theme=light`);
-  await started(page);
-  await page.locator(".server").first().waitFor();
+  await page.goto(`${host.url}chapter-replicas.html?theme=light`);
+  const element = page.locator('wind-tunnel[figure="replicas-election"]');
+  await element.scrollIntoViewIfNeeded();
+  const figure = await (await element.locator("iframe").elementHandle()).contentFrame();
+  await started(figure);
+  await figure.locator(".server").first().waitFor();
+  const box = await element.boundingBox();
+  const clip = {
+    x: Math.round(box.x) - MARGIN,
+    y: Math.round(box.y) - MARGIN,
+    width: Math.round(box.width) + 2 * MARGIN,
+    height: Math.round(box.height) + MARGIN,
+  };
   await page.clock.install();
   await page.clock.pauseAt(Date.now() + 1000);
 
@@ -88,25 +100,31 @@ try {
   const pass = async (ms) => {
     for (let gone = 0; gone < ms; gone += STEP_MS) {
       await page.clock.runFor(STEP_MS);
-      const frame = await cutter.evaluate(changed, (await page.screenshot()).toString("base64"));
+      const frame = await cutter.evaluate(changed, (await page.screenshot({ clip })).toString("base64"));
       if (frame) frames.push({ ...frame, ms: SHOWN_MS });
       else frames.at(-1).ms += SHOWN_MS;
     }
   };
+  /** Presses a button with the keyboard, so that the film shows which one it is. */
+  const press = (name) => button(figure, name).press("Enter");
+  const shows = async (text) => (await figure.getByText(text).count()) > 0;
 
-  await pass(600);
-  for (const name of ["Publish", "Fetch next", "Ack"]) {
-    await button(page, name).dispatchEvent("click");
-    await pass(2400);
+  await pass(1200);
+  await press("Kill the leader");
+  while (!(await shows("has a leader again"))) await pass(STEP_MS);
+  await pass(2000);
+  while (!(await shows("vote for me"))) {
+    await press("Step back");
+    await pass(1200);
+    if (await shows("vote: yes")) await page.screenshot({ clip, path: join(FOLDER, "readme-still.png") });
   }
-  frames.at(-1).ms += 1000;
+  frames.at(-1).ms += 1500;
 
-  const film = animation(SIZE, frames);
-  await writeFile(FILE, film);
+  const film = animation(clip, frames);
+  const file = join(FOLDER, "readme-animation.png");
+  await writeFile(file, film);
   const seconds = frames.reduce((sum, { ms }) => sum + ms, 0) / 1000;
-  console.log(
-    `${FILE}: ${Math.round(film.length / 1000)} kB, ${seconds} s; ${await caption(page).innerText()}`,
-  );
+  console.log(`${file}: ${Math.round(film.length / 1000)} kB, ${seconds} s`);
   if (film.length > MOST_BYTES) throw new Error(`more than ${MOST_BYTES} bytes`);
 } finally {
   await browser.close();

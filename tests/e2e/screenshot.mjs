@@ -1,4 +1,4 @@
-// Takes the still pictures of the README and the guides: node tests/e2e/screenshot.mjs [folder], after
+// Takes the still pictures of the guides: node tests/e2e/screenshot.mjs [folder], after
 // cargo xtask build. It does what the guides tell their readers to do, so it fails if a control is gone.
 // With reduced motion, packets are drawn at fixed places, so the pictures are the same every time.
 
@@ -12,7 +12,7 @@ import { button, cells, fault, inspector, openMenu, rest, visit } from "./suppor
 import { drawn, PATIENCE } from "./support/wait.mjs";
 
 const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
-/** The README and the guides should load quickly. */
+/** The guides should load quickly. */
 const MOST_BYTES = 200_000;
 /** The address that the pictures show, in place of a port that changes with every run. */
 const SITE = "https://example.org/";
@@ -56,13 +56,6 @@ async function putValue(page) {
   await rest(page);
 }
 
-async function readme(page) {
-  await go(page, "playground-streams.html");
-  await button(page, "Publish").click();
-  await rest(page);
-  await save(page, "screenshot.png");
-}
-
 async function explore(page) {
   await putValue(page);
   await save(page, "pictures/explore-put.png");
@@ -73,7 +66,9 @@ async function explore(page) {
 }
 
 async function figure(page) {
-  const html = `<body style="width: 640px; padding: 16px; background: #fbf7ee">${example("figure", SITE)}`;
+  const body = '<body style="width: 640px; padding: 16px; background: #fbf7ee">';
+  const element = '<wind-tunnel figure src="my-figure.txt"></wind-tunnel>';
+  const html = `${body}${example("figure-script", SITE)}${element}`;
   await page.route(`${SITE}notes`, (route) =>
     route.fulfill({ body: coursePage(html), contentType: "text/html" }),
   );
@@ -130,9 +125,8 @@ async function inClass(page) {
 const host = await startHost();
 const browser = await launch();
 try {
-  for (const take of [readme, explore, figure, course, inClass]) {
-    const viewport = take === readme ? SURROUNDINGS.viewport : SMALL_WINDOW;
-    const page = await browser.newPage({ ...SURROUNDINGS, viewport });
+  for (const take of [explore, figure, course, inClass]) {
+    const page = await browser.newPage({ ...SURROUNDINGS, viewport: SMALL_WINDOW });
     page.setDefaultTimeout(PATIENCE);
     await page.addInitScript(hideServiceWorkers);
     await page.route(`${SITE}**`, async (route) => {

@@ -152,4 +152,11 @@ test("a presented talk compares its whole story, and folds the rows after the fi
   await expect(rows).toHaveCount(6);
   await page.getByRole("button", { name: /more difference/ }).click();
   await expect(rows.nth(6)).toBeVisible();
+  for (const size of [page.viewportSize(), { width: 700, height: 520 }]) {
+    await page.setViewportSize(size);
+    const stage = await page.locator(".stage").boundingBox();
+    const numbers = await page.getByTestId("scoreboard").boundingBox();
+    expect(stage.height, "the picture keeps its room").toBeGreaterThan(230);
+    expect(numbers.y + 1).toBeGreaterThan(stage.y + stage.height);
+  }
 });
