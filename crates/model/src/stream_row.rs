@@ -106,11 +106,11 @@ pub struct IdMark {
     pub rect: Rect,
     /// The ID, or "no ID".
     pub label: Label,
-    /// What the stream knows of it.
+    /// Its state in the stream.
     pub state: IdState,
 }
 
-/// What a stream knows of the ID of a message.
+/// The state of a message's ID in a stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IdState {
     /// The message has none.

@@ -20,6 +20,7 @@ use windtunnel_engine::jetstream::backup::Backup;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World};
+use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::{SavedRun, VERSION};
 use windtunnel_lesson::third_party::Audience;
 use windtunnel_lesson::{Autoplay, Lesson, LessonEvent, Part, advice};
@@ -186,7 +187,8 @@ fn link() {
         );
         let Some(mut world) = open(shortened) else { return false };
         run_for(&mut world, Span::secs(1));
-        assert!(SavedRun::decode(&link.encode()).is_ok());
+        // The page saves what it has opened. Packed by us, a link at the limit may be too long to share again.
+        assert_eq!(link.encode_within(Limits::SAVED).err(), None);
         true
     };
     FuzzTarget { name: "link", samples: samples::links(), cases: 120, run: &run }.fuzz();

@@ -27,7 +27,10 @@ impl OpRecord {
     /// Returns when it began to wait for the ack of a publish, and when it will time out; none unless it
     /// waits for one.
     pub fn ack_wait(&self) -> Option<Range<Time>> {
-        self.progress.ack_wait.clone().filter(|_| self.outcome.is_none())
+        if self.outcome.is_some() {
+            return None;
+        }
+        self.progress.ack_wait.clone()
     }
 
     /// Returns, for an upload, the number of acknowledged messages, and of all messages.

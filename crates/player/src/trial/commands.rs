@@ -8,7 +8,7 @@ use windtunnel_lesson::Diagnostic;
 
 use super::visit::Visit;
 
-/// What has become of the commands that the controls have run.
+/// The outcomes of the commands that the controls have run.
 #[derive(Debug, Default)]
 pub(super) struct Commands {
     /// The warnings for the commands that have failed for an unknown name, by command.
@@ -23,12 +23,12 @@ impl Commands {
         for entry in visit.console().entries().iter().skip(first) {
             let has_failed =
                 visit.console().render(entry, visit.world()).state == CommandState::Failed;
-            match unknown_name(entry, visit.world(), visit.facts()).filter(|_| has_failed) {
-                Some(cause) => {
+            match unknown_name(entry, visit.world(), visit.facts()) {
+                Some(cause) if has_failed => {
                     let what = format!("`{}` always fails. {}", entry.line, cause.statement);
                     self.failed.entry(entry.line.clone()).or_insert(Diagnostic { line, what });
                 }
-                None => _ = self.cleared.insert(entry.line.clone()),
+                _ => _ = self.cleared.insert(entry.line.clone()),
             }
         }
     }

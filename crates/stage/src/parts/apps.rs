@@ -147,9 +147,10 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         entity,
         process,
         rect,
-        icon: motif
-            .filter(|_| !leads)
-            .map_or_else(|| icon(cx.names, process, client, leads), Icon::Motif),
+        icon: match motif {
+            Some(motif) if !leads => Icon::Motif(motif),
+            _ => icon(cx.names, process, client, leads),
+        },
         icon_at: has_icon.then(|| Point::new(rect.x + 18.0, icon_y)),
         leads,
         name: label(name, name_y, TextStyle::Name, Tone::Text),
@@ -236,7 +237,10 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
 /// reach its server.
 fn cut_off_words(cx: StageContext<'_>, place: &AppPlace) -> Option<String> {
     let world = cx.world();
-    let server = world.connected_to(place.process).filter(|_| world.is_up(place.process))?;
+    if !world.is_up(place.process) {
+        return None;
+    }
+    let server = world.connected_to(place.process)?;
     let name = world.short_name(server);
     if world.is_cut_off(place.process, server) {
         return Some(format!("cut off from {name}"));

@@ -28,9 +28,10 @@ pub(super) fn add(
     place: &AppPlace,
     card: &mut AppPill,
 ) {
-    let Some(stream) = place.uses.writes.first().filter(|_| place.holding.is_none()) else {
+    if place.holding.is_some() {
         return;
-    };
+    }
+    let Some(stream) = place.uses.writes.first() else { return };
     let Some(room) = room(cx, placer, place, card) else { return };
     let world = cx.world();
     let Some(client) = world.client(place.process) else { return };

@@ -107,9 +107,10 @@ impl Cards<'_> {
         let leaves_out = |row: &[Piece]| row.iter().any(|piece| piece.kind == PieceKind::Older);
         let row = self.pieces();
         let before = family.members.iter().find_map(|it| removed_before(it, *self.seqs().start()));
-        let Some(seqs) = before.filter(|_| rect.h >= cells_height(2) && !leaves_out(&row)) else {
+        let Some(seqs) = before else { return row };
+        if rect.h < cells_height(2) || leaves_out(&row) {
             return row;
-        };
+        }
         let width = REMOVED_WIDTH.max(TextStyle::Name.width(&numbers(&seqs)) + 12.0);
         let removed = Piece { seqs, width, kind: PieceKind::Older };
         // Outlines alone would look like all that the stream has had.
@@ -288,7 +289,7 @@ impl Cards<'_> {
     }
 }
 
-/// What becomes of the messages before the oldest card that has room for its words.
+/// The way to draw the messages before the oldest card that has room for its words.
 #[derive(Clone, Copy)]
 enum BareCells {
     /// They leave.

@@ -107,7 +107,7 @@ pub(super) fn message_chip(
         || (stage.is_figure && is_publish);
     let mut chip =
         chip(at, &text, tone, if is_solid { ChipLook::Solid } else { ChipLook::Pale }, HEIGHT);
-    if let Some(motif) = paint.motif.filter(|_| !is_brief) {
+    if !is_brief && let Some(motif) = paint.motif {
         chip = chip.moved(Point::new(ICON_WIDTH / 2.0, 0.0));
         chip.rect = Rect { x: chip.rect.x - ICON_WIDTH, w: chip.rect.w + ICON_WIDTH, ..chip.rect };
         let centre = Point::new(chip.rect.x + HEIGHT / 2.0 + 1.0, at.y);

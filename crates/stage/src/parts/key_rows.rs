@@ -293,7 +293,7 @@ fn revision(
         let size = (rect.h - 6.0).min(MAX_ICON_SIZE);
         let has_room = size >= MIN_ICON_SIZE && fits(&text, value_width + size + REVISION_GAP);
         let centre = Point::new(rect.x + 7.0 + size / 2.0, rect.centre().y);
-        let motif = paint.motif.filter(|_| has_room && marker.is_none());
+        let motif = if has_room && marker.is_none() { paint.motif } else { None };
         cell.face = motif.map(|motif| Face { motif, centre, size, strip: None });
         let indent = if cell.face.is_some() { size + REVISION_GAP } else { 0.0 };
         cell.label = in_row(text, rect, rect.x + 7.0 + indent, style, cell.label.tone);

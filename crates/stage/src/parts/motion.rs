@@ -176,8 +176,9 @@ pub fn packets(
             arrows = arrows_along(stage, &path);
             arrows.retain(|arrow| !packets.iter().any(|it| it.arrows.contains(arrow)));
         }
-        if let Some(ack) =
-            duplicate_ack(frame, flight.class).filter(|_| !is_dense && !names.is_server(to))
+        if !is_dense
+            && !names.is_server(to)
+            && let Some(ack) = duplicate_ack(frame, flight.class)
         {
             chip = chips::bounced_chip(world, stage, &ack, at);
         }
@@ -247,8 +248,10 @@ fn tags_on_stage(
 
 /// Returns the ack in a frame, if it says that the stream had the message already.
 fn duplicate_ack(frame: &Frame, class: Class) -> Option<PubAck> {
-    let ack = frame.message().filter(|_| class == Class::Ack).and_then(PubAck::in_answer);
-    ack.filter(|ack| ack.duplicate)
+    if class != Class::Ack {
+        return None;
+    }
+    PubAck::in_answer(frame.message()?).filter(|ack| ack.duplicate)
 }
 
 /// Returns a plate near a packet, with the first of some texts that has room. The servers stand close

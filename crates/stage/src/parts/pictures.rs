@@ -69,8 +69,9 @@ pub(super) fn strip_at(
         let picture = cx.tints.borrow().picture(nuid)?;
         let index = match entry {
             Entry::Object { chunks, .. } => {
-                let hole =
-                    || chunks.iter().position(Option::is_none).filter(|_| was_chunk_of(nuid));
+                let hole = || {
+                    if was_chunk_of(nuid) { chunks.iter().position(Option::is_none) } else { None }
+                };
                 chunks.iter().position(|it| *it == Some(seq)).or_else(hole)?
             }
             Entry::Upload { upload, .. } => upload.chunks.iter().position(|it| *it == seq)?,

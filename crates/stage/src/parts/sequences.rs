@@ -222,7 +222,7 @@ impl<'a> Sequences<'a> {
     pub(super) fn awaited_from(&self) -> Option<u64> {
         let store = self.stream.store();
         let is_queue = self.stream.config().retention == Retention::WorkQueue;
-        let queued = store.first().map(|it| it.seq).filter(|_| is_queue);
+        let queued = if is_queue { store.first().map(|it| it.seq) } else { None };
         let next = self.consumers().filter_map(|it| it.next_delivery(store));
         let own = store.last_seq();
         // A mirror that is down reports no lag.
@@ -244,8 +244,9 @@ impl<'a> Sequences<'a> {
     /// messages between them.
     pub(super) fn next_change(&self, seq: u64) -> u64 {
         let after = |last: u64| last.saturating_add(1);
-        let replicas = self.owner.replicas.iter().filter(|_| self.replica.is_some());
-        let others = replicas.map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
+        let replicas = if self.replica.is_some() { &self.owner.replicas[..] } else { &[] };
+        let others =
+            replicas.iter().map(|it| it.stream).chain(self.origin.map(|(_, origin)| origin));
         let mut changes = vec![self.first, after(self.last_in_log), after(self.last_lost)];
         for store in others.chain([self.stream]).map(Stream::store) {
             changes.push(after(store.last_seq()));

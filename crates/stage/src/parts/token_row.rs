@@ -100,7 +100,8 @@ pub(super) fn contents(
     let style = if is_large { TextStyle::Title } else { TextStyle::Mono };
     let text = text.filter(|text| style.width(text) + 0.5 <= rect.w);
     let has_room = text.is_none() || rect.w >= MIN_FACE_WIDTH && rect.h >= MIN_FACE_HEIGHT;
-    let Some(motif) = motif.filter(|_| has_room) else {
+    let motif = if has_room { motif } else { None };
+    let Some(motif) = motif else {
         return (text.map(|text| centred(text, rect, style, tone)), None);
     };
     let above =

@@ -112,7 +112,7 @@ impl<'a> Candidates<'a> {
     /// moves, or is about to.
     pub(super) fn choose(&self, is_playing: bool) -> ChosenCaption {
         let playback = self.playback;
-        let failure = self.failure.filter(|_| self.harms.is_empty());
+        let failure = if self.harms.is_empty() { self.failure } else { None };
         let chosen =
             |kind, caption| ChosenCaption { kind, caption, line_below: self.line_below(failure) };
         let author = self.author.as_ref();

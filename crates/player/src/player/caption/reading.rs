@@ -53,7 +53,7 @@ struct LastLook {
     next_event: EventId,
 }
 
-/// What the user is still reading.
+/// The caption that the user is still reading.
 #[derive(Debug, Default)]
 pub(crate) struct Reading {
     /// True while the picture moves.

@@ -91,7 +91,7 @@ fn origin_has(world: &World, mirror: &StreamView<'_>, seq: u64) -> bool {
     origins.flat_map(|it| &it.replicas).any(|it| it.stream.store().get(seq).is_some())
 }
 
-/// What a row shows of a replica.
+/// The row of a replica, as it is drawn.
 struct Drawn<'a> {
     cells: &'a [Cell],
     bars: &'a [Bar],

@@ -138,7 +138,7 @@ pub(super) struct PressLog {
     presses: VecDeque<PressRecord>,
 }
 
-/// What an author's conditions know at one moment.
+/// The context of an author's conditions at one moment.
 #[derive(Debug)]
 pub(crate) struct SincePress {
     /// The moment from which they count; none if that is unknown, as in a run that was opened from a link.
