@@ -84,7 +84,7 @@ fn damaged_run(player: PlayerHandle) -> impl IntoView {
     replaced(move || {
         let is_changed = is_changed.get()?;
         let title = PairModel::TITLES[usize::from(is_changed)];
-        Some(view! { <b class="damaged-run" class:changed=is_changed>{title}": "</b> })
+        Some(view! { <b class="damaged-run" class:is-changed=is_changed>{title}": "</b> })
     })
 }
 

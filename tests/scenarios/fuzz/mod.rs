@@ -187,7 +187,7 @@ fn link() {
         );
         let Some(mut world) = open(shortened) else { return false };
         run_for(&mut world, Span::secs(1));
-        // The page saves what it has opened. Packed by us, a link at the limit may be too long to share again.
+        // The page saves what it opens. Packed by us, a link at the limit may be too long to share.
         assert_eq!(link.encode_within(Limits::SAVED).err(), None);
         true
     };

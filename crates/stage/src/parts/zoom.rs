@@ -45,6 +45,14 @@ pub(super) struct Division {
     pub(super) pieces: Vec<Piece>,
 }
 
+impl Division {
+    /// Returns whether one of these sequences is only a part of "older".
+    fn hides_any(&self, seqs: &[u64]) -> bool {
+        let mut older = self.pieces.iter().filter(|piece| piece.kind == PieceKind::Older);
+        older.any(|piece| seqs.iter().any(|seq| piece.seqs.contains(seq)))
+    }
+}
+
 /// The room of a row.
 #[derive(Clone, Copy)]
 pub(super) struct Zoom<'a> {
@@ -65,11 +73,13 @@ impl Zoom<'_> {
         let awaited = family.awaited_from();
         let mut division = self.reaching(awaited);
         // Harm stays in view, unless a steady flow of newer messages would keep the row zoomed out for it.
-        // Among cards, the payloads of a few harmed messages say more than their number.
+        // Among cards, the payloads of a few harmed messages say more than their number, if all have room.
         if let Some(troubled) = family.first_troubled
             && shown_from(&division.pieces).is_some_and(|shown| troubled < shown)
             && !family.has_steady_traffic()
-            && (division.scale != Scale::Cards || family.has_much_harm())
+            && (division.scale != Scale::Cards
+                || family.has_much_harm()
+                || division.hides_any(&family.kept))
         {
             let wider = self.reaching(troubled);
             if !wider.scale.is_coarse() || family.has_recent_harm() {

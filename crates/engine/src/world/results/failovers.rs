@@ -66,7 +66,15 @@ impl<'a> Divergence<'a> {
 
     /// Returns whether both streams have a message under a sequence, and not the same one.
     pub fn differs(&self, seq: u64) -> bool {
-        let [origin, promoted] = [&self.origin, &self.promoted].map(|side| self.message(side, seq));
+        let sides = [&self.origin, &self.promoted];
+        // Until the origin is fenced, both store the same publish, and each has its own record of it.
+        if let [Some(one), Some(other)] = sides.map(|side| side.stream.store().get(seq))
+            && one.subject == other.subject
+            && one.payload == other.payload
+        {
+            return false;
+        }
+        let [origin, promoted] = sides.map(|side| self.message(side, seq));
         seq > self.last_shared_seq && origin.zip(promoted).is_some_and(|(one, other)| one != other)
     }
 
