@@ -51,7 +51,7 @@ test("a figure in a fenced block is stepped back and explained in Firefox", { ta
   await frame.focus("[role=toolbar]");
   await page.keyboard.press("ArrowRight");
   await frame.waitForSelector("[role=tooltip]::-p-text(shop)", { visible: true });
-  await frame.focus("[role=slider]");
+  await frame.focus(".timeline input");
   await page.keyboard.press("Home");
   await frame.waitForSelector(".figure__caption::-p-text(ORDERS is empty)");
   await page.keyboard.press("ArrowRight");

@@ -213,7 +213,7 @@ test("in a low frame, a button leads from the text to the choices, and the answe
 
 test("a talk fits both frames, and its buttons lead through it", { tag: "@full" }, async ({ page }) => {
   await open(page, `talk-split-brain.html?present=1&${EMBED}`);
-  for (let press = 0; press < 3; press += 1) {
+  for (let press = 0; press < 4; press += 1) {
     await rest(page);
     await expectFits(
       page,

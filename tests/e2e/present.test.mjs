@@ -106,7 +106,7 @@ test("one key leads through a talk, which then stays on its takeaway", {
   await expect(takeaway(page)).toBeVisible();
   await press(page, "PageDown");
   await press(page, "PageUp");
-  await expect(slide(page), "one press too many changes nothing").toContainText("has timed out");
+  await expect(slide(page), "one press too many changes nothing").toContainText("sends the order again");
   await expect(page).toHaveURL(/leader-dies/);
 });
 

@@ -134,6 +134,8 @@ test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { 
   await rest(page);
   await page.keyboard.press("PageDown");
   await button(page, "What if it ran with max_msgs 10?").click();
+  await shown(page, "damage");
+  await page.keyboard.press("PageDown");
   await expect(values(page, "Removed unread")).toHaveText(["2", "0"]);
   await expect(page.getByTestId("outcomes")).toBeVisible();
   await page.keyboard.press("PageDown");

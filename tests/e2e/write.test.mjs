@@ -90,7 +90,8 @@ test("the file and the HTML from Publish give a page with a tick", { tag: "@main
   pages[`/course/${file.suggestedFilename()}`] = readFileSync(await file.path());
   const html = await page.getByRole("textbox", { name: "The HTML for your page" }).inputValue();
   pages["/course/"] = `<!doctype html><link rel="icon" href="data:,">${html}`;
-  await expect(preview(page).getByText("Third-party lesson")).toBeAttached();
+  await expect(preview(page).locator(".stage__svg .server").first()).toBeAttached();
+  await expect(preview(page).getByText("Third-party lesson"), "it is the author's own draft").toHaveCount(0);
 
   await page.goto(`${host.origin}/course/`);
   const lesson = preview(page);

@@ -47,13 +47,14 @@ test("a figure in a fenced block is stepped back and explained", { tag: "@full" 
   openCourse,
 }) => {
   await openCourse(blockWithScript(site.url));
-  await webkit.locator(".controls button").press(Key.ENTER);
+  // WebDriver cannot move the focus into a frame of another site, but a click can.
+  await webkit.locator(".control button").click();
   await webkit.waitForSelector(".timeline__label", "ack");
   await webkit.locator("[role=toolbar]").press(Key.ARROW_RIGHT);
   await webkit.waitForSelector("[role=tooltip]", "shop");
-  await webkit.locator("[role=slider]").press(Key.HOME);
+  await webkit.locator(".timeline input").press(Key.HOME);
   await webkit.waitForSelector(".figure__caption", "ORDERS is empty");
-  await webkit.locator("[role=slider]").press(Key.ARROW_RIGHT);
+  await webkit.locator(".timeline input").press(Key.ARROW_RIGHT);
   await webkit.waitForSelector(".motion .packet");
 });
 

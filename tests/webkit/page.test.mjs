@@ -25,7 +25,7 @@ test("a chapter's experiment runs, and its chart follows the slider", { tag: "@f
   await webkit.enterFrame("embed=1", element);
   await webkit.locator("#figure-play").press(Key.ENTER);
   await started(webkit);
-  await webkit.locator("[type=range]").press(Key.END);
+  await webkit.locator(".control [type=range]").press(Key.END);
   await webkit.waitForSelector(".chart-mark-label", "5 s");
   await webkit.waitForFunction(() => Number(document.querySelector(".live-chart b").textContent) > 4);
 });
