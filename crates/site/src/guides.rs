@@ -58,9 +58,10 @@ const ABOUT: &[Guide] = &[
         text: include_str!("../../../SECURITY.md"),
     },
     guide!("speed", "how fast and how large it is"),
+    guide!("compatibility", "what keeps working in later versions"),
     Guide {
         name: "changelog",
-        about: "what is new in each version",
+        about: "what you need to know when you upgrade",
         text: include_str!("../../../CHANGELOG.md"),
     },
 ];
