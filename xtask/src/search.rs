@@ -107,7 +107,7 @@ const SEARCHES: &[Search] = &[
     Search {
         name: "picture",
         about: "the stage agrees with the streams and the results",
-        program: Program::Tests { target: ALL, filter: "cells_ranges_and_badges" },
+        program: Program::Tests { target: ALL, filter: "cells_bars_and_badges" },
     },
     Search {
         name: "figures",
