@@ -134,6 +134,9 @@ impl Storm {
     }
 }
 
+/// Seed 950829 is a known failure, so it is not in [`REGRESSION_SEEDS`]. A server is retired during a
+/// partition, and the cut-off leader adds a replacement, which evicts the retired server and leads the same
+/// term. nats-server's `EvictPeers` allows this too; see `docs/simplified.md`.
 #[test]
 fn every_world_that_grows_survives_its_faults() {
     let begin = |seed| {

@@ -3,6 +3,7 @@
 //! This is the picture of a world of which only some streams are shown. Its proportions depend on the stage,
 //! and on the contents only if these need more room or the hub is empty, so that regions move little.
 //! On a phone it also serves small worlds, whose spokes would otherwise stand below each other.
+//! It is also used for a copy between two spokes, and for a figure that plain rows would make too tall.
 
 use windtunnel_engine::world::ClusterId;
 

@@ -1,4 +1,6 @@
 //! Tells the layout which streams and apps there are, how they are connected, and how much room they need.
+//!
+//! If only some streams are shown, the others get no place, but still count in their region's badge.
 
 use std::sync::Arc;
 

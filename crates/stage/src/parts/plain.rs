@@ -1,5 +1,8 @@
 //! The plain picture of a figure. It has apps, streams and messages. Servers and routine status lines appear
 //! only if the file asks for them, or if a fault concerns them.
+//!
+//! A console has no card, unless the file draws `api` or has no other app. An app that writes only when a
+//! control is pressed has its arrow from the start, because the stage gets the controls' calls.
 
 use windtunnel_engine::client::Activity;
 use windtunnel_engine::kernel::{ProcId, ProcState};

@@ -1,5 +1,6 @@
 //! Ticks and bars: the messages of a row that has zoomed out too far for their numbers. The work for a bar
-//! depends on its width, and not on the number of its messages.
+//! depends on its width, and not on the number of its messages: it reads only the sequences at which the
+//! state changes.
 
 use std::ops::RangeInclusive;
 

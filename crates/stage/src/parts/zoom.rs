@@ -1,5 +1,7 @@
 //! Chooses the scale of a row: the largest at which the stretch that matters fits. A row never folds in its
 //! middle, so a backlog or a gap is always a length.
+//!
+//! The scales are cards, tokens, ticks and bars. With `draw: tokens`, a row begins at tokens.
 
 use std::collections::BTreeMap;
 
