@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_lesson::third_party::link;
+use windtunnel_lesson::saved_run::link;
 
 use super::embed_tab::{EmbedTab, ONLY_CODE};
 use crate::browser::url_options::{base_url, site_url};

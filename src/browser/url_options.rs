@@ -8,7 +8,7 @@
 use leptos::prelude::window;
 use web_sys::PerformanceNavigation;
 
-use windtunnel_lesson::third_party::link;
+use windtunnel_lesson::saved_run::link;
 
 use super::dom::root_attribute;
 use super::theme::Theme;

@@ -68,7 +68,7 @@ export async function fetchLesson(src) {
 
 /**
  * Returns a link that opens a text in the editor. Its format is that of
- * crates/lesson/src/third_party/link.rs.
+ * crates/lesson/src/saved_run/link.rs.
  * @param {string} text
  * @param {string | undefined} site An address in Windtunnel's folder.
  */

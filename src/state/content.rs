@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::{ClientSpec, Role, Topology};
+use windtunnel_lesson::saved_run;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_lesson::third_party::{self, Audience, Finding};
+use windtunnel_lesson::third_party::{Audience, Finding};
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::host::{HostContent, PreparedContent};
 use windtunnel_player::lesson_editor::Drafts;
@@ -81,7 +82,7 @@ impl OpenTarget {
     /// Returns what an address names. The error is a sentence.
     pub(super) fn from_address(options: &UrlOptions) -> Result<Self, String> {
         let content = if let Some(fragment) = &options.markdown {
-            let (text, step) = third_party::link::decode(fragment)?;
+            let (text, step) = saved_run::link::decode(fragment)?;
             PreparedContent::Markdown(text, step)
         } else if let Some(text) = &options.state {
             HostContent::Link(text.clone()).prepare()?

@@ -12,6 +12,9 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 const OTHER_LAYERS: &[&str] = &[
     "crates/console/src/",
     "crates/lesson/src/",
+    "crates/lesson/src/check/",
+    "crates/lesson/src/format/",
+    "crates/lesson/src/play/",
     "crates/panels/src/",
     "crates/player/src/",
     "crates/player/src/player/",

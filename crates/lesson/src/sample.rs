@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use super::Lesson;
-use super::check::{self, CheckedLesson};
+use crate::check::{self, CheckedLesson};
+use crate::format::model::Lesson;
 
 pub(crate) const LESSON: &str = include_str!("sample.md");
 

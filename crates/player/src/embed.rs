@@ -4,7 +4,7 @@
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_lesson::{page, third_party};
+use windtunnel_lesson::{page, saved_run};
 
 use crate::lesson_editor;
 
@@ -38,7 +38,7 @@ impl EmbedContent {
 
     /// Creates a subject that shows a third-party lesson, given its Markdown.
     pub fn third_party(text: &str) -> Self {
-        Self::Linked { page: page::EMBED.to_owned(), fragment: third_party::link::encode(text, 0) }
+        Self::Linked { page: page::EMBED.to_owned(), fragment: saved_run::link::encode(text, 0) }
     }
 
     /// Returns what a user at the moment of a share link most likely wants to embed: the lesson, the

@@ -160,7 +160,7 @@ impl Archive {
 #[cfg(test)]
 mod tests {
     use windtunnel_lesson::Lesson;
-    use windtunnel_lesson::third_party::TEMPLATE;
+    use windtunnel_lesson::TEMPLATE;
 
     use super::*;
 

@@ -9,7 +9,7 @@ use windtunnel_console::Session;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::playground::FIGURE_FOLDER;
-use windtunnel_lesson::third_party::link;
+use windtunnel_lesson::saved_run::link;
 use windtunnel_lesson::{Lesson, page, parse_snippet};
 use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
 use windtunnel_player::own_figure::OwnFigure;

@@ -5,7 +5,7 @@ mod picture;
 mod time_row;
 
 use leptos::prelude::*;
-use windtunnel_lesson::third_party::link;
+use windtunnel_lesson::saved_run::link;
 use windtunnel_player::PlayerCommand;
 use windtunnel_shapes::html;
 

@@ -6,8 +6,9 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen_futures::JsFuture;
+use windtunnel_lesson::check_size;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::{check_size, link};
+use windtunnel_lesson::saved_run::link;
 use windtunnel_player::lesson_editor::{self, Drafts, OpenDraft};
 
 use super::start_from::start_from;

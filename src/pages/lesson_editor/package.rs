@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_lesson::TEMPLATE;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
+use windtunnel_lesson::third_party::{Audience, Review};
 use windtunnel_player::lesson_editor;
 use windtunnel_scorm::{FILE_LIST, Unit, plan};
 

@@ -5,7 +5,7 @@ use js_sys::JSON;
 use leptos::html::Iframe;
 use leptos::prelude::*;
 use windtunnel_lesson::page;
-use windtunnel_lesson::third_party::link;
+use windtunnel_lesson::saved_run::link;
 use windtunnel_player::embed::{open_message, theme_message};
 
 use crate::browser::theme::Theme;

@@ -1,7 +1,8 @@
 //! The ways to publish a lesson: in the author's own page, as a link, as a presentation, or as a package.
 
 use leptos::prelude::*;
-use windtunnel_lesson::third_party::{ReviewVerdict, link};
+use windtunnel_lesson::saved_run::link;
+use windtunnel_lesson::third_party::ReviewVerdict;
 use windtunnel_lesson::{page, playground};
 
 use super::drafts::DraftStore;

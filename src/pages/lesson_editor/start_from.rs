@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::index::LessonSummary;
-use windtunnel_lesson::{playground, third_party};
+use windtunnel_lesson::playground;
 use windtunnel_player::lesson_editor;
 
 use crate::browser::url_options::site_url;
@@ -63,7 +63,7 @@ pub(super) fn start_from(
 /// Returns the text for a value of the list. Fails with a sentence that says why.
 async fn load(value: &str) -> Result<String, String> {
     match value {
-        NEW_LESSON => Ok(third_party::TEMPLATE.to_owned()),
+        NEW_LESSON => Ok(windtunnel_lesson::TEMPLATE.to_owned()),
         NEW_FIGURE => Ok(playground::FIGURE_TEMPLATE.to_owned()),
         NEW_PLAYGROUND => Ok(playground::TEMPLATE.to_owned()),
         file => Ok(lesson_editor::with_absolute_links(&catalog::text(file).await?, &site_url())),

@@ -4,6 +4,11 @@
 //! It also has the digest of the world at that position, so that a page whose engine behaves differently
 //! notices. Its text is deflated JSON in base64url, so that nothing in it needs escaping.
 
+pub mod limits;
+pub mod link;
+mod pack;
+pub mod place;
+
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -14,9 +19,11 @@ use windtunnel_engine::nats::limits::{LimitError, check_count};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, World};
 use windtunnel_what_if::{Change, RecordedRun};
 
-use super::controls::Values;
-use super::limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES, PackError, pack};
-use super::place::Place;
+use crate::format::controls::Values;
+use limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES};
+pub use pack::PackError;
+use pack::pack;
+use place::Place;
 
 /// The version of the format that this page writes, and the only one that it reads. Each text begins with it
 /// and a dot.

@@ -10,7 +10,7 @@ use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_lesson::{page, third_party};
+use windtunnel_lesson::{page, saved_run};
 
 use super::player::Player;
 use super::player::command::{Direction, LessonCommand, PlayerCommand};
@@ -182,8 +182,8 @@ impl HostContent {
             Self::Playground(name) => file(playground::FOLDER, &name),
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),
             Self::Link(address) => {
-                if let Some(start) = address.find(third_party::link::PREFIX) {
-                    let (text, step) = third_party::link::decode(&address[start..])?;
+                if let Some(start) = address.find(saved_run::link::PREFIX) {
+                    let (text, step) = saved_run::link::decode(&address[start..])?;
                     return Ok(PreparedContent::Markdown(text, step));
                 }
                 let text = address.rsplit("s=").next().unwrap_or_default();

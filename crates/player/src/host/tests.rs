@@ -292,7 +292,7 @@ fn each_kind_of_content_opens_or_says_why_not() {
     for before in ["", "https://example.org/?panels=none#s=", "./?s="] {
         assert!(matches!(open("link", &format!("{before}{link}")), Ok(PreparedContent::Link(..))));
     }
-    let own = format!("./{}", third_party::link::encode("d", 2));
+    let own = format!("./{}", saved_run::link::encode("d", 2));
     assert!(matches!(open("link", &own), Ok(PreparedContent::Markdown(text, 2)) if text == "d"));
     assert!(open("link", "6.AAAA").unwrap_err().contains("damaged"));
     assert!(open("link", "5.AAAA").unwrap_err().contains("format is unknown"));

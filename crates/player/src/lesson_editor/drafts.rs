@@ -2,8 +2,8 @@
 //! list only when the author edits or deletes it.
 
 use serde::{Deserialize, Serialize};
+use windtunnel_lesson::TEMPLATE;
 use windtunnel_lesson::playground;
-use windtunnel_lesson::third_party::TEMPLATE;
 
 /// The bytes that an edit can always remove without leaving an earlier draft.
 const MAX_SMALL_EDIT_BYTES: usize = 100;

@@ -79,7 +79,7 @@ mod tests {
 
     use super::*;
     use windtunnel_lesson::Lesson;
-    use windtunnel_lesson::third_party::TEMPLATE;
+    use windtunnel_lesson::TEMPLATE;
 
     #[test]
     fn each_part_of_the_guide_begins_with_its_heading_and_has_tables() {

@@ -121,7 +121,8 @@ fn has_exercise(lesson: &Lesson) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
+    use windtunnel_lesson::TEMPLATE;
+    use windtunnel_lesson::third_party::{Audience, Review};
 
     #[test]
     fn a_file_is_named_after_the_title() {

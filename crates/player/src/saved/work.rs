@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use windtunnel_engine::kernel::Digest;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::{FormatError, SavedRun};
-use windtunnel_lesson::{Lesson, page, third_party};
+use windtunnel_lesson::{Lesson, page, saved_run};
 use windtunnel_query::stores::files;
 
 use super::{ProgramDrafts, SaveError};
@@ -242,7 +242,7 @@ impl SavedWork {
             PreparedContent::File(file) => page::for_lesson(file),
             PreparedContent::Link(_) | PreparedContent::World(_) => page::EMBED.to_owned(),
             PreparedContent::Markdown(text, _) => {
-                format!("./{}", third_party::link::encode(text, 0))
+                format!("./{}", saved_run::link::encode(text, 0))
             }
         }
     }

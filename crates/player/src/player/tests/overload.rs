@@ -5,7 +5,8 @@ use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::kernel::{BranchId, Rng, Work};
 use windtunnel_engine::world::faults::PAUSE;
 use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup};
-use windtunnel_lesson::third_party::{Audience, Review, TEMPLATE};
+use windtunnel_lesson::TEMPLATE;
+use windtunnel_lesson::third_party::{Audience, Review};
 
 use super::*;
 use crate::host::{HostReport, Reporter};

@@ -1,0 +1,332 @@
+//! Parses the front matter: a lesson's title, and the world it begins in.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::format::draw::DrawOptions;
+use crate::format::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
+use crate::format::looks::Looks;
+use crate::format::model::Lesson;
+use crate::format::playground;
+use windtunnel_console::parse_bytes;
+use windtunnel_engine::kernel::{LinkSpec, Span};
+use windtunnel_engine::nats::time::parse_duration;
+use windtunnel_engine::world::{
+    ClientSpec, ClusterId, ClusterLink, JetStreamId, LinkKind, Role, Topology,
+};
+
+use super::{Line, action, app};
+
+/// A key with the value on its line and the lines indented below it.
+struct Setting<'a> {
+    line: u32,
+    key: &'a str,
+    value: &'a str,
+    below: Vec<Line<'a>>,
+}
+
+/// The highest latency between an app and its server. A client gives up connecting after 2 s.
+const MAX_APP_LATENCY: Span = Span::millis(900);
+
+const KEYS: &[&str] = &[
+    "title", "summary", "takeaway", "docs", "lessons", "minutes", "draw", "look", "seed",
+    "topology", "links", "latency", "apps", "setup", "lang",
+];
+
+/// Parses the lines between the two `---`. The lesson has no steps yet.
+pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> ParseResult<Lesson> {
+    let entries = parse_settings(lines)?;
+    let find = |key: &str| entries.iter().find(|entry| entry.key == key);
+    let text = |key: &str| require(&entries, key)?.text();
+    let mut draw = match find("draw") {
+        Some(entry) => DrawOptions::parse(&entry.text()?).at_line(entry.line)?,
+        None => DrawOptions::default(),
+    };
+    if let Some(entry) = find("look") {
+        draw.looks = Arc::new(parse_looks(entry)?);
+    }
+    let topology = parse_topology(&entries, is_playground)?;
+    let mut setup = Vec::new();
+    for (line_number, line) in find("setup").map_or(&[][..], |entry| &entry.below) {
+        setup.push(action::typed(*line_number, line.trim(), None)?);
+    }
+    let mut app_lines = BTreeMap::new();
+    for &(line_number, line) in find("apps").map_or(&[][..], |entry| &entry.below) {
+        app_lines.insert(parse_key_value(line_number, line)?.0.to_owned(), line_number);
+    }
+    Ok(Lesson {
+        file: file.into(),
+        outline: 0,
+        is_third_party: false,
+        is_playground,
+        lessons: find("lessons").map_or(Vec::new(), |entry| {
+            entry.value.split_whitespace().map(str::to_owned).collect()
+        }),
+        title: text("title")?,
+        summary: text("summary")?,
+        lang: find("lang").map(|entry| language_tag(entry.line, text("lang")?)).transpose()?,
+        takeaway: find("takeaway").map_or(Ok(String::new()), Setting::text)?,
+        docs: find("docs").map(web_address).transpose()?,
+        minutes: find("minutes").map_or(Ok(1), Setting::number)?,
+        draw,
+        topology,
+        app_lines,
+        setup,
+        steps: Vec::new(),
+        what_ifs: Vec::new(),
+    })
+}
+
+/// Parses `app shop: shop` or `subject orders.>: mug blue`, a line for each look.
+fn parse_looks(entry: &Setting<'_>) -> ParseResult<Looks> {
+    if entry.below.is_empty() || !entry.value.is_empty() {
+        bail!(
+            entry.line,
+            "below look, write an indented line for each thing: subject orders.>: mug"
+        );
+    }
+    let mut looks = Looks::default();
+    for &(line_number, line) in &entry.below {
+        let (target, words) = parse_key_value(line_number, line)?;
+        looks.add(target, words).at_line(line_number)?;
+    }
+    Ok(looks)
+}
+
+/// Parses the keys that describe the world in which a lesson begins.
+fn parse_topology(entries: &[Setting<'_>], is_playground: bool) -> ParseResult<Topology> {
+    let find = |key: &str| entries.iter().find(|entry| entry.key == key);
+    let mut topology = parse_clusters(require(entries, "topology")?)?;
+    if let Some(entry) = find("seed") {
+        topology.seed = entry.value.parse().map_err(|_| {
+            Diagnostic::new(entry.line, format!("seed must be a number, not {:?}", entry.value))
+        })?;
+    }
+    if let Some(entry) = find("links") {
+        add_links(entry, &mut topology)?;
+    }
+    if is_playground {
+        for cluster in &mut topology.clusters {
+            cluster.access = playground::APP_LINK;
+        }
+    }
+    if let Some(entry) = find("latency") {
+        set_latencies(entry, &mut topology)?;
+    }
+    if let Some(entry) = find("apps") {
+        add_apps(entry, &mut topology)?;
+    }
+    add_consoles(&mut topology);
+    topology.validate().at_line(find("topology").map_or(1, |entry| entry.line))?;
+    Ok(topology)
+}
+
+fn require<'a>(entries: &'a [Setting<'a>], key: &str) -> ParseResult<&'a Setting<'a>> {
+    let found = entries.iter().find(|entry| entry.key == key);
+    found.ok_or_else(|| format!("the front matter has no {key}; write {key}: …")).at_line(1)
+}
+
+impl Setting<'_> {
+    fn text(&self) -> ParseResult<String> {
+        if self.value.is_empty() {
+            bail!(self.line, "{} needs a value on its line", self.key);
+        }
+        Ok(unquoted(self.value).to_owned())
+    }
+
+    fn number(&self) -> ParseResult<u32> {
+        let text = self.text()?;
+        match text.parse() {
+            Ok(number @ 1..1000) => Ok(number),
+            _ => bail!(self.line, "{} must be a number from 1 to 999, not {text:?}", self.key),
+        }
+    }
+}
+
+fn web_address(Setting { line, key, value, .. }: &Setting<'_>) -> ParseResult<String> {
+    if !value.starts_with("https://") {
+        bail!(*line, "{key} must begin with https://, not {value:?}");
+    }
+    Ok((*value).to_owned())
+}
+
+/// Checks the form of a BCP 47 tag: a language of two or three letters, then subtags after hyphens.
+fn language_tag(line: u32, tag: String) -> ParseResult<String> {
+    let is_language =
+        |part: &str| (2..=3).contains(&part.len()) && part.chars().all(|c| c.is_ascii_alphabetic());
+    let is_subtag = |part: &str| {
+        (1..=8).contains(&part.len()) && part.chars().all(|c| c.is_ascii_alphanumeric())
+    };
+    let mut parts = tag.split('-');
+    if !parts.next().is_some_and(is_language) || !parts.all(is_subtag) {
+        bail!(line, "lang must be a language tag such as de or pt-BR, not {tag:?}");
+    }
+    Ok(tag)
+}
+
+fn parse_settings<'a>(lines: &[Line<'a>]) -> ParseResult<Vec<Setting<'a>>> {
+    let mut entries: Vec<Setting<'a>> = Vec::new();
+    for &(line_number, line) in lines {
+        if line.trim().is_empty() || line.trim_start().starts_with("# ") {
+            continue;
+        }
+        if line.starts_with([' ', '\t']) {
+            match entries.last_mut() {
+                Some(entry) => entry.below.push((line_number, line)),
+                None => bail!(line_number, "an indented line belongs below a key"),
+            }
+            continue;
+        }
+        let (key, value) = parse_key_value(line_number, line)?;
+        if !KEYS.contains(&key) {
+            return Err(Diagnostic::new(line_number, unknown("key", key, KEYS.iter().copied())));
+        }
+        if entries.iter().any(|entry| entry.key == key) {
+            bail!(line_number, "{key} appears twice");
+        }
+        entries.push(Setting { line: line_number, key, value, below: Vec::new() });
+    }
+    Ok(entries)
+}
+
+/// Parses `key: value`.
+fn parse_key_value(line_number: u32, line: &str) -> ParseResult<(&str, &str)> {
+    match line.trim().split_once(':') {
+        Some((key, value)) => Ok((key.trim(), value.trim())),
+        None => bail!(line_number, "write key: value, not {:?}", line.trim()),
+    }
+}
+
+/// Parses `us-east: n1 n2 n3`, a line for each cluster.
+fn parse_clusters(entry: &Setting<'_>) -> ParseResult<Topology> {
+    let mut topology: Option<Topology> = None;
+    for &(line_number, line) in &entry.below {
+        let (name, servers) = parse_key_value(line_number, line)?;
+        let servers: Vec<&str> = servers.split_whitespace().collect();
+        let single = Topology::single(name, &servers);
+        single.validate().at_line(line_number)?;
+        match &mut topology {
+            None => topology = Some(single),
+            Some(topology) => topology.clusters.extend(single.clusters),
+        }
+    }
+    topology
+        .ok_or("below topology, write a line for each cluster: us-east: n1 n2 n3")
+        .at_line(entry.line)
+}
+
+/// Parses a line for each link between clusters. Each JetStream with a leaf link gets a domain, which has the
+/// name of its first cluster.
+fn add_links(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
+    let mut leafs = Vec::new();
+    for &(line_number, line) in &entry.below {
+        let link = parse_link(line_number, line)?;
+        match link.kind {
+            LinkKind::Gateway => topology.links.push(link),
+            LinkKind::Leaf => leafs.push((line_number, link)),
+        }
+    }
+    // Gateways must form a full mesh, so they are checked only after all have been added.
+    topology.validate().at_line(entry.line)?;
+    for (line_number, link) in leafs {
+        let ends = topology.clusters_with_ids();
+        let ends = ends.filter(|(_, cluster)| link.other_end(&cluster.name).is_some());
+        let jetstreams: Vec<JetStreamId> = ends.map(|(id, _)| topology.jetstream_of(id)).collect();
+        for id in topology.cluster_ids() {
+            let jetstream = topology.jetstream_of(id);
+            if jetstreams.contains(&jetstream) {
+                let domain = topology.clusters[jetstream.first_cluster()].name.clone();
+                topology.clusters[id].domain = Some(domain);
+            }
+        }
+        topology.links.push(link);
+        topology.validate().at_line(line_number)?;
+    }
+    Ok(())
+}
+
+/// Parses `eu-west us-east: 45ms deny-exports=orders.>`: a leaf, its hub, the latency, and the denied
+/// subjects. With the word `gateway`, it is a gateway between the two.
+fn parse_link(line_number: u32, line: &str) -> ParseResult<ClusterLink> {
+    let (ends, rest) = parse_key_value(line_number, line)?;
+    let usage = format!("write LEAF HUB: 45ms, or A B: 45ms gateway, not {:?}", line.trim());
+    let usage_error = || Diagnostic::new(line_number, &usage);
+    let (from, to) = ends.split_once(' ').ok_or_else(usage_error)?;
+    let mut link = ClusterLink::leaf(from, to.trim());
+    for word in rest.split_whitespace() {
+        let subjects = |list: &str| list.split(',').map(str::to_owned).collect();
+        match word.split_once('=') {
+            Some(("deny-imports", list)) => link.deny_imports = subjects(list),
+            Some(("deny-exports", list)) => link.deny_exports = subjects(list),
+            None if word == "gateway" => link.kind = LinkKind::Gateway,
+            _ => {
+                link.link =
+                    LinkSpec::latency(parse_duration(word).map(Span).ok_or_else(usage_error)?)
+            }
+        }
+    }
+    Ok(link)
+}
+
+/// Parses `us-east: 2ms` for the links between servers, and `us-east apps: 5ms` for those between servers and
+/// apps. `bandwidth=1MiB` may follow, in bytes a second.
+fn set_latencies(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
+    for &(line_number, line) in &entry.below {
+        let (target, value) = parse_key_value(line_number, line)?;
+        let (value, bandwidth) = value.split_once(" bandwidth=").unwrap_or((value, "0"));
+        let bytes = parse_bytes(bandwidth).and_then(|bytes| u64::try_from(bytes).ok());
+        let Some(bandwidth) = bytes else {
+            bail!(line_number, "a bandwidth is written 512KiB, not {bandwidth:?}");
+        };
+        let Some(span) = parse_duration(value).map(Span) else {
+            bail!(line_number, "a latency is written 500us or 84ms, not {value:?}");
+        };
+        let (name, is_for_apps) = match target.strip_suffix(" apps") {
+            Some(name) => (name, true),
+            None => (target, false),
+        };
+        if is_for_apps && span > MAX_APP_LATENCY {
+            bail!(
+                line_number,
+                "the latency of apps can be at most {MAX_APP_LATENCY}; on a slower link, they time out \
+                 while they connect"
+            );
+        }
+        let ids = topology.clusters.iter().zip(0_usize..).map(|(it, id)| (it.name.as_str(), id));
+        let id = find_named("cluster", name, ids).at_line(line_number)?;
+        let cluster = &mut topology.clusters[id];
+        let link = if is_for_apps { &mut cluster.access } else { &mut cluster.route };
+        *link = LinkSpec { bandwidth, ..LinkSpec::latency(span) };
+    }
+    Ok(())
+}
+
+/// Parses `checkout: us-east/n1 publisher subject=orders.new`, a line for each app.
+fn add_apps(entry: &Setting<'_>, topology: &mut Topology) -> ParseResult<()> {
+    for &(line_number, line) in &entry.below {
+        let (name, rest) = parse_key_value(line_number, line)?;
+        let spec = app::app(&format!("{name} {rest}")).at_line(line_number)?;
+        topology.clients.push(topology.with_cluster(spec).at_line(line_number)?);
+    }
+    Ok(())
+}
+
+/// Adds a console to every cluster: `cli` in the first, `cli-NAME` in the others.
+fn add_consoles(topology: &mut Topology) {
+    for (id, cluster) in ClusterId::enumerate(&topology.clusters) {
+        let name =
+            if id == ClusterId::FIRST { "cli".to_owned() } else { format!("cli-{}", cluster.name) };
+        if topology.clients.iter().all(|client| client.name != name) {
+            topology.clients.push(ClientSpec::new(&name, &cluster.name, Role::Console));
+        }
+    }
+}
+
+/// Returns a value of the front matter without the quotes in which, as in YAML, it may stand.
+pub fn unquoted(value: &str) -> &str {
+    let inside = |quote: char| {
+        let text = value.strip_prefix(quote)?.strip_suffix(quote)?;
+        (!text.is_empty() && !text.contains(quote)).then_some(text)
+    };
+    inside('"').or_else(|| inside('\'')).unwrap_or(value)
+}

@@ -1,0 +1,84 @@
+//! Parses a lesson's text into a [`Lesson`]: front matter, steps, prose and fenced blocks.
+
+pub(crate) mod action;
+mod app;
+mod block;
+mod captions;
+mod chart;
+mod choices;
+mod control_limits;
+mod controls;
+mod exercise;
+mod front_matter;
+mod markdown;
+mod outline;
+mod sentence;
+mod snippet;
+mod status_table;
+mod steps;
+mod test;
+mod what_if;
+
+use crate::format::error::{Diagnostic, LessonError};
+use crate::format::model::Lesson;
+
+pub use front_matter::unquoted;
+pub use snippet::read as parse_snippet;
+
+/// A line and its number.
+pub(crate) type Line<'a> = (u32, &'a str);
+
+/// The most errors that are listed. A text that is not a lesson at all has an error in every paragraph.
+const MAX_ERRORS: usize = 20;
+
+impl Lesson {
+    /// Parses a lesson. `file` is only for error messages.
+    ///
+    /// # Errors
+    /// That the text or a line is too long, or else the first error of the front matter, and of each
+    /// paragraph and block.
+    pub fn parse(file: &str, text: &str) -> Result<Self, LessonError> {
+        read(file, text).map_err(|mut errors| {
+            errors.truncate(MAX_ERRORS);
+            LessonError { file: file.to_owned(), errors }
+        })
+    }
+}
+
+fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
+    // Parsing cannot pause.
+    crate::format::size::check_text(text).map_err(|why| vec![why])?;
+    let lines = (1..).zip(text.lines().map(str::trim_end));
+    // An empty first line keeps Jekyll from removing the front matter.
+    let lines: Vec<Line<'_>> = lines.skip_while(|(_, line)| line.is_empty()).collect();
+    let wrong = |what: &str| Err(vec![Diagnostic::new(1, what)]);
+    let Some((&(_, "---"), rest)) = lines.split_first() else {
+        return wrong("a file begins with --- and its title, summary, topology …");
+    };
+    let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
+        return wrong("the front matter is not closed with ---");
+    };
+    let (front, body) = (&rest[..end], &rest[end + 1..]);
+    let is_playground = crate::format::playground::is_playground(text);
+    match (front_matter::read(file, front, is_playground), steps::read(body, is_playground)) {
+        (Ok(front), Ok(steps::LessonBody { mut steps, what_ifs })) => {
+            if is_playground && let Some(step) = steps.first_mut() {
+                step.title.clone_from(&front.title);
+            }
+            let lesson = Lesson { steps, what_ifs, ..front };
+            Ok(Lesson { outline: outline::digest(&lesson, text), ..lesson })
+        }
+        (front, steps) => {
+            Err(front.err().into_iter().chain(steps.err().unwrap_or_default()).collect())
+        }
+    }
+}
+
+/// Returns the lines without blank ones, comments and outer spaces.
+fn significant_lines<'a>(lines: &[Line<'a>]) -> Vec<Line<'a>> {
+    let trimmed = lines.iter().map(|(line_number, line)| (*line_number, line.trim()));
+    trimmed.filter(|(_, line)| !line.is_empty() && !line.starts_with("# ")).collect()
+}
+
+#[cfg(test)]
+mod tests;
