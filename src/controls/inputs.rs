@@ -4,7 +4,7 @@
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Steps};
+use windtunnel_lesson::controls::{Control, ControlState, Steps};
 
 use super::{Block, OwnError, error_id};
 
@@ -80,7 +80,7 @@ pub(super) fn field(block: Block, index: usize, control: &Control) -> AnyView {
         }
         let next = block.view.with_untracked(|view| {
             let mut later = view.as_ref()?.shown().skip_while(|(other, _)| *other < index);
-            later.find(|(_, it)| it.kind == ControlKind::Button).map(|(button, _)| button)
+            later.find(|(_, it)| it.kind.is_button()).map(|(button, _)| button)
         });
         if let Some(button) = next {
             block.press(button, None);

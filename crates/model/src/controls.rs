@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_lesson::PressError;
-use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::controls::{Control, ControlState, Controls, Values};
 use windtunnel_lesson::prose::Block;
 use windtunnel_query::apps::last_call::LastCall;
 
@@ -69,9 +69,7 @@ impl ControlsView {
         if self.is_spent {
             return None;
         }
-        let is_button =
-            |it: &Control| matches!(it.kind, ControlKind::Button | ControlKind::Switch(_));
-        self.shown().find(|(_, control)| is_button(control)).map(|(index, _)| index)
+        self.shown().find(|(_, control)| control.kind.is_clicked()).map(|(index, _)| index)
     }
 
     /// Returns the reason for the refusal if the control is a button or a switch, and not one that takes a
@@ -79,6 +77,6 @@ impl ControlsView {
     pub fn refusal_of_button(&self) -> Option<&str> {
         let refusal = self.refusal.as_ref()?;
         let kind = &self.controls.all.get(refusal.control?)?.kind;
-        matches!(kind, ControlKind::Button | ControlKind::Switch(_)).then_some(&refusal.why)
+        kind.is_clicked().then_some(&refusal.why)
     }
 }

@@ -4,7 +4,7 @@ use windtunnel_console::Session;
 use windtunnel_engine::world::World;
 
 use crate::format::condition::{Condition, Context, Query};
-use crate::format::controls::{ControlAction, ControlKind, Controls, Values};
+use crate::format::controls::{ControlAction, Controls, Values};
 use crate::format::error::Diagnostic;
 use crate::play::press::{Press, PressError};
 
@@ -17,12 +17,12 @@ pub(crate) fn control_errors(controls: &Controls, index: usize, world: &World) -
     if !control.applies_in(world, &Context::now(world)) {
         return errors;
     }
-    if let ControlKind::Show(names) = &control.kind {
+    if let Some(names) = control.kind.shown_names() {
         errors.extend(names.missing_in(&[world]));
     }
-    let queries: Vec<&Query> = match &control.kind {
-        ControlKind::Switch(switch) => switch.on_when.iter().flat_map(Condition::queries).collect(),
-        _ => control.query.iter().collect(),
+    let queries: Vec<&Query> = match control.kind.switch() {
+        Some(switch) => switch.on_when.iter().flat_map(Condition::queries).collect(),
+        None => control.query.iter().collect(),
     };
     if let Some(why) = queries.into_iter().find_map(|query| query.missing_in(world)) {
         errors.push(Diagnostic::new(control.line, why));
@@ -57,14 +57,11 @@ fn first_press(
 ) -> Option<Result<Press, PressError>> {
     let control = controls.all.get(index)?;
     let has_query = control.actions.iter().any(ControlAction::has_query);
-    if control.kind == ControlKind::File
-        || has_query
-        || !control.applies_in(world, &Context::now(world))
-    {
+    if control.kind.takes_file() || has_query || !control.applies_in(world, &Context::now(world)) {
         return None;
     }
     let mut values = Values::new();
-    if let ControlKind::Slider(steps) = &control.kind {
+    if let Some(steps) = control.kind.steps() {
         values.insert(control.name.clone(), steps.all().first()?.value.clone());
     }
     Some(controls.press(index, &values, &Session::new("cli"), world))

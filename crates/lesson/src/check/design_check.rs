@@ -173,7 +173,12 @@ fn settings(controls: &Controls) -> Vec<Setting<'_>> {
         let positions = match &control.kind {
             ControlKind::Slider(steps) if !control.actions.is_empty() => steps.all().len(),
             ControlKind::Switch(_) => 2,
-            _ => return None,
+            ControlKind::Heading
+            | ControlKind::Button
+            | ControlKind::Field
+            | ControlKind::File
+            | ControlKind::Slider(_)
+            | ControlKind::Show(_) => return None,
         };
         Some(Setting { index, control, positions })
     });
@@ -194,8 +199,8 @@ async fn set_controls(
         let position = combination % positions;
         combination /= positions;
         let mut values = Values::new();
-        let is_set = match (&control.kind, control.state(world, &Context::now(world))) {
-            (ControlKind::Slider(steps), ControlState::Value(value)) => {
+        let is_set = match (control.kind.steps(), control.state(world, &Context::now(world))) {
+            (Some(steps), ControlState::Value(value)) => {
                 let step = &steps.all()[position];
                 labels.push(format!("{} {}", control.label, step.label));
                 values.insert(control.name.clone(), step.value.clone());

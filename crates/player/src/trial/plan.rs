@@ -1,7 +1,7 @@
 //! The visits of a trial run: which controls each of them uses, and in which order.
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_lesson::controls::{Control, ControlKind, Controls, Values};
+use windtunnel_lesson::controls::{Control, Controls, Values};
 
 /// The most uses of one control. A slider may have many steps.
 const MAX_USES: usize = 16;
@@ -34,7 +34,7 @@ pub(super) struct Plan<'a> {
 pub(super) fn uses(controls: &Controls) -> Vec<Use> {
     let mut uses = Vec::new();
     for (index, control) in controls.all.iter().enumerate() {
-        if control.actions.is_empty() || control.kind == ControlKind::File {
+        if control.actions.is_empty() || control.kind.takes_file() {
             continue;
         }
         for values in values_for(controls, control).into_iter().take(MAX_USES) {
@@ -52,7 +52,7 @@ fn values_for(controls: &Controls, control: &Control) -> Vec<Values> {
     }
     let mut all = Vec::new();
     for slider in &controls.all {
-        let ControlKind::Slider(steps) = &slider.kind else { continue };
+        let Some(steps) = slider.kind.steps() else { continue };
         let is_argument =
             slider.actions.is_empty() && control.used_names().any(|it| it == slider.name);
         if slider.line != control.line && !is_argument {

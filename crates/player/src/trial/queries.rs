@@ -7,7 +7,7 @@ use windtunnel_console::nearest;
 use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::condition::{Condition, ConditionValue, Operator, Query, QueryName, Term};
-use windtunnel_lesson::controls::{Argument, Control, ControlAction, ControlKind, Requirement};
+use windtunnel_lesson::controls::{Argument, Control, ControlAction, Requirement};
 use windtunnel_lesson::sentence::Phrase;
 use windtunnel_lesson::{Diagnostic, Lesson};
 
@@ -60,7 +60,7 @@ impl Queries {
         if let Some(query) = &control.query {
             self.add(control.line, query);
         }
-        if let ControlKind::Switch(switch) = &control.kind {
+        if let Some(switch) = control.kind.switch() {
             self.add_conditions(&switch.on_when);
         }
         for requirement in &control.shown_when {

@@ -16,7 +16,10 @@ pub fn control_class(control: &Control, state: &ControlState, is_figure: bool) -
         ControlKind::Field => "control control--field",
         ControlKind::Slider(steps) if steps.has_quantities() => "control control--slider",
         ControlKind::Slider(_) => "control control--choice",
-        _ => "control control--button",
+        ControlKind::Heading
+        | ControlKind::Button
+        | ControlKind::Switch(_)
+        | ControlKind::Show(_) => "control control--button",
     };
     let flags = [
         ("main", control.is_main),
@@ -41,7 +44,7 @@ pub fn button(view: &ControlsView, index: usize) -> Option<Shape> {
     let busy = view.busy.contains(&index).then_some("true");
     let button =
         element("button", class).attr("type", "button").optional_attr("aria-disabled", busy);
-    let ControlKind::Switch(switch) = &control.kind else {
+    let Some(switch) = control.kind.switch() else {
         return Some(labelled(button, &control.label, control));
     };
     let Some(label_when_on) = &switch.label_when_on else {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::world::World;
 
-use super::{Argument, Control, ControlAction, ControlKind, Controls, Requirement, Values};
+use super::{Argument, Control, ControlAction, Controls, Requirement, Values};
 use crate::format::condition::Context;
 use crate::format::shown::ShownNames;
 
@@ -48,9 +48,8 @@ impl Controls {
     pub fn figure_views(&self) -> Vec<Option<&ShownNames>> {
         let mut views = vec![self.shown_names(&Values::new())];
         for index in self.in_figure() {
-            let Control { kind: ControlKind::Slider(steps), name, .. } = &self.all[index] else {
-                continue;
-            };
+            let Control { kind, name, .. } = &self.all[index];
+            let Some(steps) = kind.steps() else { continue };
             for step in steps.all() {
                 let view = self.shown_names(&Values::from([(name.clone(), step.value.clone())]));
                 if !views.contains(&view) {

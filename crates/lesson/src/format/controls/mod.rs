@@ -6,6 +6,7 @@
 mod command;
 mod figure;
 mod fill_budget;
+mod kind;
 mod slider;
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,7 @@ use crate::format::shown::ShownNames;
 
 pub use command::{Argument, ControlAction};
 pub(crate) use fill_budget::{FillBudget, FillError, Overrun};
+pub use kind::ControlKind;
 pub use slider::{SliderStep, Steps};
 
 /// The values that the user has entered, by the names of their controls.
@@ -80,25 +82,6 @@ pub struct SliderChoice {
     pub values: Vec<String>,
 }
 
-/// The kind of a control.
-#[derive(Debug, Clone, PartialEq)]
-pub enum ControlKind {
-    /// A heading for the controls after it.
-    Heading,
-    /// A button.
-    Button,
-    /// A line of text.
-    Field,
-    /// A button that asks for a file. Its value is the file's name.
-    File,
-    /// A slider with these steps.
-    Slider(Steps),
-    /// A switch.
-    Switch(Box<Switch>),
-    /// A line that limits the stage to these streams and apps. It is not drawn.
-    Show(ShownNames),
-}
-
 /// The parts of a control that only a switch has.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Switch {
@@ -139,10 +122,8 @@ impl Controls {
 
     /// Returns the names in the first line `show:` that belongs to the chosen values.
     pub fn shown_names(&self, chosen: &Values) -> Option<&ShownNames> {
-        self.all.iter().find_map(|it| match &it.kind {
-            ControlKind::Show(names) if self.is_chosen(it, chosen) => Some(names),
-            _ => None,
-        })
+        let mut chosen = self.all.iter().filter(|it| self.is_chosen(it, chosen));
+        chosen.find_map(|it| it.kind.shown_names())
     }
 
     /// Returns the value of each slider on which other controls depend.
@@ -160,8 +141,8 @@ impl Controls {
 
     /// Returns the chosen value of a slider if that is one of its steps, or else its initial value.
     fn choice(&self, name: &str, chosen: &Values) -> Option<&String> {
-        let slider = self.all.iter().find(|it| it.name == name && it.kind != ControlKind::File)?;
-        let ControlKind::Slider(steps) = &slider.kind else { return None };
+        let slider = self.all.iter().find(|it| it.name == name && !it.kind.takes_file())?;
+        let steps = slider.kind.steps()?;
         let value = chosen.get(name);
         let step = steps.all().iter().find(|step| value == Some(&step.value));
         Some(step.map_or(&slider.start, |step| &step.value))
@@ -176,7 +157,7 @@ impl Controls {
     /// Returns the index of the field or slider with this name, or else of the file picker.
     pub fn named(&self, name: &str) -> Option<usize> {
         let named = self.all.iter().enumerate().filter(|(_, control)| control.name == name);
-        named.min_by_key(|(_, control)| control.kind == ControlKind::File).map(|(index, _)| index)
+        named.min_by_key(|(_, control)| control.kind.takes_file()).map(|(index, _)| index)
     }
 }
 
@@ -189,15 +170,12 @@ impl Switch {
 impl Control {
     /// Returns whether it is a slider or a field that passes its value on to the world.
     pub fn sets_value(&self) -> bool {
-        matches!(self.kind, ControlKind::Slider(_) | ControlKind::Field) && !self.actions.is_empty()
+        self.kind.takes_value() && !self.actions.is_empty()
     }
 
     /// Returns whether these words stand on it, for a switch in either state.
     pub fn has_label(&self, label: &str) -> bool {
-        let label_when_on = match &self.kind {
-            ControlKind::Switch(switch) => switch.label_when_on.as_deref(),
-            _ => None,
-        };
+        let label_when_on = self.kind.switch().and_then(|it| it.label_when_on.as_deref());
         self.label == label || label_when_on == Some(label)
     }
 
@@ -218,7 +196,7 @@ impl Control {
     }
 
     pub(crate) fn state(&self, world: &World, context: &Context) -> ControlState {
-        if let ControlKind::Switch(switch) = &self.kind {
+        if let Some(switch) = self.kind.switch() {
             return ControlState::Switch(switch.is_on(world, context));
         }
         match self.query.as_ref().map(|query| query.answer(world, context)) {
@@ -230,18 +208,15 @@ impl Control {
 
     /// Returns the actions that a use runs in this world. Those of a switch depend on its state.
     pub(crate) fn next_actions(&self, world: &World, context: &Context) -> &[ControlAction] {
-        match &self.kind {
-            ControlKind::Switch(switch) if switch.is_on(world, context) => &switch.off,
+        match self.kind.switch() {
+            Some(switch) if switch.is_on(world, context) => &switch.off,
             _ => &self.actions,
         }
     }
 
     /// Returns all its actions, also those that turn a switch off.
     pub fn all_actions(&self) -> impl Iterator<Item = &ControlAction> {
-        let off = match &self.kind {
-            ControlKind::Switch(switch) => switch.off.as_slice(),
-            _ => &[],
-        };
+        let off = self.kind.switch().into_iter().flat_map(|switch| &switch.off);
         self.actions.iter().chain(off)
     }
 }

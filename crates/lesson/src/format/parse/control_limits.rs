@@ -66,10 +66,7 @@ fn check_words(control: &Control) -> ParseResult<()> {
 
 /// Returns the conditions that decide whether a control is shown, and whether it is on.
 fn conditions(control: &Control) -> impl Iterator<Item = &Condition> {
-    let on_when = match &control.kind {
-        ControlKind::Switch(switch) => switch.on_when.as_slice(),
-        _ => &[],
-    };
+    let on_when = control.kind.switch().into_iter().flat_map(|switch| &switch.on_when);
     let shown_when = control.shown_when.iter().filter_map(|requirement| match requirement {
         Requirement::Holds(condition) => Some(condition),
         Requirement::Chosen(_) => None,

@@ -142,8 +142,7 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
     }
     if controls.all.iter().all(|control| !control.is_main) {
         let copies = controls.all.chunk_by_mut(|one, next| one.line == next.line);
-        let usable =
-            copies.filter(|it| !matches!(it[0].kind, ControlKind::Heading | ControlKind::Show(_)));
+        let usable = copies.filter(|it| it[0].kind.is_interactive());
         for control in usable.take(DEFAULT_MAIN_CONTROLS).flatten() {
             control.is_main = true;
         }
@@ -223,8 +222,8 @@ fn parse_control(entries: &[Entry<'_>]) -> ParseResult<Control> {
         Keyword::Slider => parse_slider(text.trim()).at_line(head.line)?,
         Keyword::Switch => parse_switch(head, details, &actions)?,
     };
-    let initial_value = match &kind {
-        ControlKind::Slider(steps) if start.is_empty() => steps.all()[0].value.clone(),
+    let initial_value = match kind.steps() {
+        Some(steps) if start.is_empty() => steps.all()[0].value.clone(),
         _ => start.to_owned(),
     };
     let query = if keyword.shows_value() { find("value") } else { None };
@@ -311,7 +310,7 @@ fn check_steps(control: &Control) -> ParseResult<()> {
     for action in control.all_actions() {
         let ControlAction::Command { line, only_for, .. } = action else { continue };
         for value in only_for {
-            let ControlKind::Slider(steps) = &control.kind else {
+            let Some(steps) = control.kind.steps() else {
                 bail!(*line, "only a slider has values; remove {value} before the colon");
             };
             let values = || steps.all().iter().map(|step| step.value.as_str());
@@ -422,7 +421,7 @@ fn check_complete(control: &Control) -> Result<(), &'static str> {
 /// Checks that no name is used twice. Only a file picker may have the name of a field, which it then fills.
 fn check_names(controls: &Controls) -> ParseResult<()> {
     for (index, control) in controls.all.iter().enumerate() {
-        let may_share = control.name.is_empty() || control.kind == ControlKind::File;
+        let may_share = control.name.is_empty() || control.kind.takes_file();
         if !may_share && controls.named(&control.name) != Some(index) {
             bail!(control.line, "another control is already named {}", control.name);
         }

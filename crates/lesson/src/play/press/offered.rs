@@ -8,9 +8,7 @@ use windtunnel_engine::world::{Input, World};
 
 use super::placeholders::Placeholders;
 use crate::format::condition::Context;
-use crate::format::controls::{
-    Argument, Control, ControlAction, ControlKind, Controls, FillBudget, Values,
-};
+use crate::format::controls::{Argument, Control, ControlAction, Controls, FillBudget, Values};
 use crate::format::model::ActionKind;
 
 /// The most times that a command is filled in. One that finds nothing to act on costs no budget.
@@ -83,8 +81,8 @@ impl Controls {
             }
         }
         self.all.iter().flat_map(move |slider| {
-            let steps = match &slider.kind {
-                ControlKind::Slider(steps)
+            let steps = match slider.kind.steps() {
+                Some(steps)
                     if slider.query.is_none()
                         && !steps.has_quantities()
                         && names.contains(&*slider.name) =>

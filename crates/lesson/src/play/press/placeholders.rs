@@ -38,7 +38,10 @@ impl Placeholders<'_> {
                     (None, false) => format!("{label}: on"),
                 };
             }
-            _ => return label.clone(),
+            ControlKind::Heading
+            | ControlKind::Button
+            | ControlKind::File
+            | ControlKind::Show(_) => return label.clone(),
         };
         // A value alone would not say which control it belongs to.
         let setters = self.controls.all.iter().filter(|it| it.sets_value());
@@ -151,8 +154,8 @@ impl Placeholders<'_> {
         };
         match control.state(self.world, self.context) {
             // A setting without a limit has no value, and only the slider knows how commands write that.
-            ControlState::Value(value) => match &control.kind {
-                ControlKind::Slider(steps) if value.is_empty() => {
+            ControlState::Value(value) => match control.kind.steps() {
+                Some(steps) if value.is_empty() => {
                     let step = steps.position(&value).and_then(|at| steps.all().get(at));
                     step.map_or(value, |step| step.value.clone())
                 }

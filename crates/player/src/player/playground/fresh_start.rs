@@ -52,7 +52,10 @@ impl FreshStart {
         let is_setting = match control.kind {
             ControlKind::Slider(_) | ControlKind::Switch(_) => true,
             ControlKind::Field => control.query.is_some(),
-            _ => false,
+            ControlKind::Heading
+            | ControlKind::Button
+            | ControlKind::File
+            | ControlKind::Show(_) => false,
         };
         if is_setting {
             self.settings.retain(|setting| setting.index != index);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_lesson::PressError;
-use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::controls::{ControlState, Controls, Values};
 use windtunnel_model::controls::{ControlsView, PlaygroundView};
 use windtunnel_panels::lesson_panel;
 use windtunnel_query::apps::last_call::{CallAnswer, last_call};
@@ -74,9 +74,7 @@ impl ViewState {
         // A button's error is not repeated if the panel of the last call shows it already.
         let is_in_last_call = |refusal: &PressError| {
             let control = refusal.control.and_then(|index| controls.all.get(index));
-            has_failed
-                && refusal.is_answer
-                && control.is_some_and(|it| it.kind == ControlKind::Button)
+            has_failed && refusal.is_answer && control.is_some_and(|it| it.kind.is_button())
         };
         let refusal = presses.refusal().filter(|refusal| !is_in_last_call(refusal)).cloned();
         let is_running = !presses.running_at_cursor(timeline).is_empty() || presses.has_postponed();
