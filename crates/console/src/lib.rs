@@ -22,6 +22,7 @@ mod columns;
 pub mod commands;
 mod complete;
 mod contexts;
+mod drive;
 mod echo;
 mod entry;
 mod facts;
@@ -57,6 +58,7 @@ mod tests;
 
 pub use change::{LinkChange, NewApp, WorldChange, with_full_names};
 pub use complete::Completion;
+pub use drive::{Drive, ScriptKind};
 pub use echo::LineBuilder;
 pub use entry::{CommandState, ConsoleEntry, Output};
 pub use facts::{StreamFacts, WorldNames};

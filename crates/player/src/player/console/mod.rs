@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_console::Drive;
 use windtunnel_console::{LineHistory, Session, Terminal};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Input;

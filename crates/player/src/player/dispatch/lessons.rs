@@ -1,6 +1,7 @@
 //! The commands of a lesson. When the lesson then waits for the engine, the player looks ahead until it waits
 //! for the learner again.
 
+use windtunnel_console::Drive;
 use windtunnel_lesson::{LessonEvent, Playthrough, WaitReason};
 
 use crate::player::Player;

@@ -1,6 +1,7 @@
 //! Moving on: playing, steps from moment to moment, and the parts of a presentation. Where the events are not
 //! known yet, the player looks ahead and shows their highlights.
 
+use windtunnel_console::Drive;
 use windtunnel_lesson::WaitReason;
 use windtunnel_model::Pace;
 use windtunnel_query::apps::busy::is_busy;

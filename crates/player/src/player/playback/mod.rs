@@ -6,6 +6,7 @@
 
 pub(super) mod action_state;
 mod controls;
+mod drive;
 mod programs;
 mod queries;
 pub(super) mod undo;
@@ -13,10 +14,10 @@ pub(super) mod undo;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use windtunnel_console::TRACE_INBOX_PREFIX;
-use windtunnel_engine::client::{Call, Delivery, Note as ClientNote, OpRecord};
-use windtunnel_engine::kernel::{EventId, EventKind, Time};
-use windtunnel_engine::world::{Input, Note, World};
+use windtunnel_console::Drive;
+use windtunnel_engine::client::Call;
+use windtunnel_engine::kernel::{EventId, Time};
+use windtunnel_engine::world::{Input, World};
 use windtunnel_events::step_index::Hop;
 use windtunnel_lesson::controls::Values;
 use windtunnel_lesson::{Lesson, Playthrough, Press};
@@ -24,7 +25,7 @@ use windtunnel_query::apps::busy::is_busy;
 
 use crate::player::lessons::LessonRunner;
 use crate::player::narration::feedback::Feedback;
-use crate::player::narration::recorder::{Purpose, Recorder};
+use crate::player::narration::recorder::Recorder;
 use crate::player::playground::presses::Presses;
 use crate::player::policy::{BranchContent, Policy, Preferences, Situation};
 use crate::player::timeline::moments::Moment;
@@ -32,9 +33,6 @@ use crate::player::timeline::presses::Failure;
 use crate::player::timeline::{Cursor, Destination, Timeline};
 use action_state::{ActionState, ForecastCache};
 use undo::{UndoEntry, UndoStack};
-
-/// The most operations of a console command that can begin at the same moment.
-const MAX_SIMULTANEOUS_OPS: u32 = 8;
 
 /// A timeline, with everything that reacts when its cursor moves.
 #[derive(Debug)]
@@ -154,56 +152,6 @@ impl Playback {
 
 /// Steps and inputs.
 impl Playback {
-    /// Advances by one position. If nothing is left to do, or a worker has to reply first, returns `None`.
-    /// Otherwise returns `Some(hop)`, where `hop` is `None` if nothing visible happens at the new position.
-    pub(super) fn advance(&mut self) -> Option<Option<Hop>> {
-        let first = EventId(self.timeline.world().sim().trace().len());
-        let before = self.timeline.cursor();
-        let is_new = self.timeline.at_head();
-        if !self.timeline.advance() {
-            return None;
-        }
-        if is_new {
-            self.look_at_captions(first);
-        }
-        let hop = self.timeline.exact_hop();
-        if is_new || self.recorder.purpose == Purpose::Lookahead {
-            // Events that are not shown may have a story too: a message has reached a majority, or a
-            // mirror is up to date.
-            let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
-            self.record(before, step);
-        }
-        self.poll_lesson();
-        if concerns_console(self.timeline.world(), first) {
-            self.poll_console();
-        } else if self.presses.awaits_condition() {
-            self.poll_presses();
-        }
-        Some(hop)
-    }
-
-    /// Advances to the next event, or to the next time at which the lesson or the console must be polled.
-    /// Returns false if there is neither.
-    pub(super) fn advance_or_wake(&mut self) -> bool {
-        let world = self.timeline.world();
-        let times = [self.lesson.wakes_at(&self.timeline), self.timeline.console().wakes_at(world)];
-        let wake = times.into_iter().flatten().filter(|at| *at > world.now()).min();
-        if self.timeline.next_at().is_some_and(|next| wake.is_none_or(|wake| next <= wake)) {
-            let has_advanced = self.advance().is_some();
-            // If the event falls exactly on the time for which a command waits, poll now: the next call
-            // considers only later times.
-            if wake == Some(self.world().now()) {
-                self.poll_console();
-            }
-            return has_advanced;
-        }
-        let Some(wake) = wake else { return false };
-        self.timeline.idle_until(wake);
-        self.poll_lesson();
-        self.poll_console();
-        true
-    }
-
     /// Applies an input to the world, and records it.
     pub(super) fn apply_input(&mut self, input: Input) {
         // With reduced motion, the ring of the last ack would otherwise stay in a region that has just died.
@@ -233,13 +181,6 @@ impl Playback {
         recorder.record(timeline, lesson, policy, shown.as_ref(), before, step);
     }
 
-    /// Polls the lesson, and applies its next inputs.
-    pub(super) fn poll_lesson(&mut self) {
-        while let Some(inputs) = self.lesson.poll(&mut self.timeline) {
-            self.apply_inputs(inputs);
-        }
-    }
-
     /// Marks the exercise as passed, if the lesson is waiting for it.
     pub(super) fn pass_exercise(&mut self) {
         if self.lesson.playthrough().is_some_and(Playthrough::waits_for_exercise) {
@@ -254,58 +195,13 @@ impl Playback {
         self.poll_lesson();
     }
 
-    /// Applies the next inputs of the console's running commands.
-    pub(super) fn poll_console(&mut self) {
-        if !self.timeline.at_head() {
-            return;
-        }
-        // An operation may end at once, or go on while the next one begins.
-        for _ in 0..MAX_SIMULTANEOUS_OPS {
-            let (console, world) = self.timeline.console_mut();
-            let inputs = console.poll(world);
-            self.wake_at = console.wakes_at(world);
-            if inputs.is_empty() {
-                break;
-            }
-            self.apply_inputs(inputs);
-        }
-        self.poll_presses();
-    }
-
     /// Starts the press of a control, and applies its first inputs.
     pub(super) fn start_press(&mut self, press: Press) {
         if let Some(change) = press.change() {
             self.timeline.add_chart_mark(change);
         }
         self.presses.start(press, &self.timeline);
-        self.poll_presses();
-        // An input of the press may have ended a typed command, by crashing its app.
-        self.poll_console();
-    }
-
-    /// Applies the inputs of the commands of controls that are due.
-    fn poll_presses(&mut self) {
-        if !self.timeline.at_head() {
-            return;
-        }
-        let position = self.world().position();
-        loop {
-            let inputs = self.presses.poll(&mut self.timeline);
-            if inputs.is_empty() {
-                break;
-            }
-            self.apply_inputs(inputs);
-        }
-        if self.playground.is_none() {
-            return;
-        }
-        self.presses.take_snapshot(&self.timeline, self.timeline.world().position() > position);
-        // After a pause, no summary tells of the rest of a press, so its last moment explains the failure.
-        if self.recorder.summary().is_none()
-            && self.timeline.last_failure().is_some_and(|it| it.is_at(self.timeline.cursor()))
-        {
-            self.flush_moments();
-        }
+        self.poll_new_press();
     }
 
     /// Polls the console if the time has come for which it or a press waits.
@@ -416,28 +312,6 @@ fn cancel_burst(world: &World) -> Option<Input> {
     let burst = world.burst()?;
     let op = burst.call?.op;
     Some(Input::Call { client: world.name(burst.process).to_owned(), call: Call::Cancel { op } })
-}
-
-/// Returns whether the console must be polled because of an event from `first` on: a call has ended, a
-/// message trace has arrived, or a command has read its consumer's last message.
-fn concerns_console(world: &World, first: EventId) -> bool {
-    world.sim().trace().since(first).any(|event| match &event.kind {
-        EventKind::Note(Note::Client(ClientNote::OpEnded { .. })) => true,
-        EventKind::Note(Note::Client(ClientNote::Received { subject, op })) => {
-            let record = world.client(event.place).and_then(|client| client.op(*op));
-            subject.starts_with(TRACE_INBOX_PREFIX) || record.is_some_and(has_read_to_end)
-        }
-        _ => false,
-    })
-}
-
-/// Returns whether a command has just got the last message that its consumer has.
-fn has_read_to_end(record: &OpRecord) -> bool {
-    if record.own || !matches!(*record.call, Call::Consume { .. } | Call::Ordered { .. }) {
-        return false;
-    }
-    let last = record.received.back().and_then(|(_, message)| Delivery::from_message(message));
-    last.is_some_and(|delivery| delivery.pending == 0)
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Catching up with a command or a program that is ahead of the picture, before the next input.
 
+use windtunnel_console::Drive;
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::world::Input;
 

@@ -1,5 +1,6 @@
 //! Moves of the cursor on a lesson's branch, which also put the reader at that place of the lesson.
 
+use windtunnel_console::Drive;
 use windtunnel_lesson::Playthrough;
 
 use super::Runner;

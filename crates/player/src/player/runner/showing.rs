@@ -1,5 +1,7 @@
 //! Begins and ends the highlights of events that are already known.
 
+use windtunnel_console::Drive;
+
 use super::Runner;
 use super::modes::{Highlights, Mode};
 use crate::player::playback::Playback;

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use windtunnel_console::Drive;
 use windtunnel_engine::kernel::{LoggedInput, Meter, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::WaitReason;
@@ -124,7 +125,7 @@ impl Replay<'_> {
                 }
                 playback.lesson.replay_input();
                 playback.apply_input(logged.input.clone());
-            } else if !playback.advance_or_wake() {
+            } else if !playback.step(Time::MAX) {
                 return false;
             }
         }

@@ -1,5 +1,6 @@
 //! A run that is too long to be remembered: old moments are computed again, and look as they did.
 
+use windtunnel_console::Drive;
 use windtunnel_engine::kernel::{BranchId, EventId};
 use windtunnel_engine::world::KEYFRAME_INTERVAL;
 use windtunnel_engine::world::faults::BLACK_HOLE;

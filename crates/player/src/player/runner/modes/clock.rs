@@ -3,6 +3,7 @@
 
 use std::task::Poll;
 
+use windtunnel_console::Drive;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::World;
 use windtunnel_query::pending::{Pending, PendingThing};

@@ -1,6 +1,7 @@
 //! Highlights: the events between two moments, shown by the few steps that matter. The time between them
 //! passes quickly, and its length is shown.
 
+use windtunnel_console::Drive;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_events::step_index::Hop;
 use windtunnel_model::traffic_class::Class;

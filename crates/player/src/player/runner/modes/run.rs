@@ -1,6 +1,7 @@
 //! Running to a goal as fast as possible: the next hop, the end of an operation, a time, or a condition such
 //! as `stream us-east/ORDERS leader != none`.
 
+use windtunnel_console::Drive;
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span, Time};
 use windtunnel_engine::world::World;
