@@ -20,6 +20,7 @@ use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 mod commands;
 mod context;
 mod progress;
+mod run;
 mod terminal;
 
 pub use commands::command_for;

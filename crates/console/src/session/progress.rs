@@ -1,7 +1,7 @@
 //! The progress of running commands: their next inputs and their output so far.
 
 use windtunnel_engine::client::{Call, CallOutcome, Client};
-use windtunnel_engine::kernel::{ProcId, Span, Time};
+use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::world::{Input, World};
 
@@ -128,40 +128,6 @@ impl Session {
             world_facts::view(world, process, issued, record).ended
         };
         entry.ops().iter().rev().take(MAX_POLLED_OPS).map(end).collect()
-    }
-
-    /// Runs a world, giving it the inputs of the commands, until no command waits any more or the time limit
-    /// is reached. For worlds without a player.
-    pub fn run(&mut self, world: &mut World, limit: Span) {
-        self.run_while(world, limit, Self::is_running, &mut |_| {});
-    }
-
-    /// Runs a world while a condition holds, but at most for `limit`. `observe` sees each step and input.
-    pub(crate) fn run_while(
-        &mut self,
-        world: &mut World,
-        limit: Span,
-        goes_on: fn(&Self, &World) -> bool,
-        observe: &mut dyn FnMut(&World),
-    ) {
-        let end = world.now() + limit;
-        loop {
-            for input in self.poll(world) {
-                // It was checked when it was requested; an invalid one has no effect.
-                let _ = world.try_apply_input(&input);
-                observe(world);
-            }
-            if world.now() >= end || !goes_on(self, world) {
-                return;
-            }
-            let until = self.wakes_at(world).map_or(end, |at| at.min(end));
-            if world.next_at().is_some_and(|next| next <= until) {
-                world.step();
-                observe(world);
-            } else {
-                world.run_until(until);
-            }
-        }
     }
 
     /// Returns the time at which to poll the session even if nothing happens before: a command waits for that
