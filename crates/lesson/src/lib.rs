@@ -34,8 +34,10 @@ pub use format::{
     playground, prose, sentence, status_table, what_if,
 };
 pub use play::autoplay::Autoplay;
+pub use play::budget::Budget;
 pub use play::compare::first_difference;
 pub use play::design;
+pub use play::driver::{Driver, LessonScript, Observer, Simulation};
 pub use play::playthrough::{
     EngineAnswer, ItemState, Judgement, LessonEvent, MissReason, PlayedEntry, Playthrough,
     PollResult, PredictionState, TestRun, WaitReason,

@@ -90,7 +90,7 @@ const GENEROUS: Allowance =
 
 /// The work that was done, and its limits. Each error says which limit is exceeded.
 #[derive(Debug, Clone)]
-pub(crate) struct Budget {
+pub struct Budget {
     limits: Allowance,
     /// False for a lesson of this repository, in which only events are limited.
     is_strict: bool,
@@ -175,7 +175,7 @@ impl Budget {
     }
 
     /// Checks an input before it is applied: all its messages may be made in a single step.
-    fn admit(&mut self, input: &Input) -> Result<(), String> {
+    pub(crate) fn admit(&mut self, input: &Input) -> Result<(), String> {
         let (Input::Call { call, .. }, true) = (input, self.is_strict) else { return Ok(()) };
         let (messages, bytes) = match call {
             Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
@@ -256,7 +256,7 @@ impl Budget {
     }
 
     /// Counts the work of an engine step or an input, before which the trace had `events_before` events.
-    fn spend(&mut self, world: &World, events_before: u64) -> Result<(), String> {
+    pub(crate) fn spend(&mut self, world: &World, events_before: u64) -> Result<(), String> {
         let Allowance { part, work: Work { events, bytes: sent_bytes }, .. } = self.limits;
         let trace = world.sim().trace();
         // A step without an event counts too, so that every loop ends.

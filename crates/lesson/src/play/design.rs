@@ -1,8 +1,7 @@
 //! The tests of a learner's design. Each is played on the task's starting world, after the changes of the
 //! design, and judged once that has settled. Trial messages, faults and time make no difference.
 
-use windtunnel_console::Session;
-use windtunnel_engine::kernel::{LoggedInput, Meter, Span};
+use windtunnel_engine::kernel::{LoggedInput, Meter, Span, Time};
 use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_engine::world::{Input, World};
 
@@ -10,6 +9,7 @@ use crate::format::condition::Query;
 use crate::format::model::Test;
 use crate::play::budget::{Allowance, Budget};
 use crate::play::design_changes::{Changes, MadeCall};
+use crate::play::driver::{Driver, LessonScript};
 use crate::play::playthrough::{Judgement, Playthrough, TestRun};
 use crate::play::press::Press;
 
@@ -40,48 +40,57 @@ impl LoggedWorld {
         Self { world: world.clone(), inputs: Vec::new() }
     }
 
-    /// Applies an input, unless it is impossible.
-    fn apply(&mut self, input: Input, budget: &mut Budget) -> Result<(), String> {
-        if self.world.check(&input).is_ok() {
-            let HistoryPoint { position, at } = HistoryPoint::now(&self.world);
-            budget.apply(&mut self.world, &input)?;
-            self.inputs.push(LoggedInput { position, at, input });
-        }
-        Ok(())
+    /// Takes a step of a driver. Returns false if there is nothing left to do.
+    async fn step(
+        &mut self,
+        driver: &mut Driver<impl LessonScript>,
+        meter: &Meter,
+    ) -> Result<bool, String> {
+        meter.pause().await;
+        driver.step(Time::MAX, &mut self.world, &mut self.inputs)
     }
 
     /// Runs a press to its end, and lets its effects finish.
-    pub(crate) async fn run_press(
+    pub(crate) async fn run_press(&mut self, press: Press, meter: &Meter) -> Result<(), String> {
+        let mut driver = Driver::new(Budget::strict(Allowance::TEST));
+        driver.press(press, &mut self.world, &mut self.inputs)?;
+        while driver.is_pressing() && self.step(&mut driver, meter).await? {}
+        if let Some(error) = driver.press_error {
+            return Err(error.why);
+        }
+        self.finish_last_change(&mut driver, meter).await
+    }
+
+    /// Lets time pass until every stream and consumer has a leader, and no replica or copy is catching up.
+    async fn finish_last_change(
         &mut self,
-        mut press: Press,
+        driver: &mut Driver,
         meter: &Meter,
     ) -> Result<(), String> {
-        let mut budget = Budget::strict(Allowance::TEST);
-        let mut console = Session::new("cli");
-        while !press.is_over() {
-            meter.pause().await;
-            let mut inputs = console.poll(&self.world);
-            if inputs.is_empty() {
-                inputs = press.poll(&mut console, &self.world).map_err(|error| error.why)?;
+        let limit = self.world.now() + MAX_WAIT_FOR_CHANGE;
+        while self.world.now() < limit && !is_steady(&self.world) {
+            let next_look = self.world.now() + LOOK_INTERVAL;
+            while self.world.now() < next_look {
+                if !self.step(driver, meter).await? {
+                    return Ok(());
+                }
             }
-            if inputs.is_empty() && !press.is_over() && !budget.step(&mut self.world)? {
-                break;
-            }
-            inputs.into_iter().try_for_each(|input| self.apply(input, &mut budget))?;
         }
-        finish_last_change(&mut self.world, &mut budget, meter).await
+        Ok(())
     }
 
     /// Repeats the changes of a design, each when the one before it has had its effects.
     async fn repeat(&mut self, changes: Vec<Input>, meter: &Meter) -> Result<(), String> {
         for change in changes {
-            let mut budget = Budget::strict(Allowance::TEST);
-            finish_last_change(&mut self.world, &mut budget, meter).await?;
+            let mut driver = Driver::new(Budget::strict(Allowance::TEST));
+            self.finish_last_change(&mut driver, meter).await?;
             let call = MadeCall::expected(&change, &self.world);
-            self.apply(change, &mut budget)?;
+            if self.world.check(&change).is_ok() {
+                driver.apply(change, &mut self.world, &mut self.inputs)?;
+            }
             let Some(call) = call else { continue };
-            while call.has_succeeded(&self.world).is_none() && budget.step(&mut self.world)? {
-                meter.pause().await;
+            while call.has_succeeded(&self.world).is_none() && self.step(&mut driver, meter).await?
+            {
             }
             if call.has_succeeded(&self.world) != Some(true) {
                 return Err(
@@ -189,46 +198,19 @@ async fn run_script(
     tested: &mut LoggedWorld,
     meter: &Meter,
 ) -> Result<TestRun, String> {
-    let mut budget = Budget::strict(Allowance::TEST);
-    let world = &mut tested.world;
-    finish_last_change(world, &mut budget, meter).await?;
+    let mut driver = Driver::new(Budget::strict(Allowance::TEST));
+    tested.finish_last_change(&mut driver, meter).await?;
+    let world = &tested.world;
     // The author's sentences assume that what they speak of exists, and would give a wrong reason.
     let queries = test.criteria.iter().flat_map(|criterion| criterion.when.queries());
     let existed = |query: &&Query| query.missing_in(&play.context(world).before).is_none();
     if let Some(why) = queries.filter(existed).find_map(|query| query.missing_in(world)) {
         return Err(why);
     }
-    let mut run = TestRun::for_design(play, test, world);
-    loop {
-        meter.pause().await;
-        let world = &mut tested.world;
-        budget.admit_poll(run.play(), world)?;
-        let due = run.poll(world);
-        let Some(wake) = run.wakes_at() else { return Ok(run) };
-        if due.is_empty() {
-            budget.step_until(world, wake)?;
-        }
-        due.into_iter().try_for_each(|input| tested.apply(input, &mut budget))?;
-    }
-}
-
-/// Lets time pass until every stream and consumer has a leader, and no replica or copy is catching up.
-async fn finish_last_change(
-    world: &mut World,
-    budget: &mut Budget,
-    meter: &Meter,
-) -> Result<(), String> {
-    let limit = world.now() + MAX_WAIT_FOR_CHANGE;
-    while world.now() < limit && !is_steady(world) {
-        let next_look = world.now() + LOOK_INTERVAL;
-        while world.now() < next_look {
-            if !budget.step(world)? {
-                return Ok(());
-            }
-            meter.pause().await;
-        }
-    }
-    Ok(())
+    let mut driver = Driver::with_lesson(TestRun::for_design(play, test, world), driver.budget);
+    driver.poll(&mut tested.world, &mut tested.inputs)?;
+    while driver.lesson.judgement().is_none() && tested.step(&mut driver, meter).await? {}
+    Ok(driver.lesson)
 }
 
 fn is_steady(world: &World) -> bool {

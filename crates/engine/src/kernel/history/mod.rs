@@ -61,6 +61,13 @@ pub struct LoggedInput<I> {
     pub input: I,
 }
 
+impl<I> LoggedInput<I> {
+    /// Creates the record of an input that a machine is about to get.
+    pub fn now(machine: &impl Machine, input: I) -> Self {
+        Self { position: machine.position(), at: machine.now(), input }
+    }
+}
+
 /// A branch's index in [`History::branches()`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BranchId(pub usize);
@@ -225,9 +232,8 @@ impl<M: Machine> History<M> {
         if !self.at_head() {
             self.fork();
         }
-        let position = self.cursor.position();
         let effort = self.cursor.effort();
-        let logged = LoggedInput { position, at: self.cursor.now(), input };
+        let logged = LoggedInput::now(&self.cursor, input);
         self.cursor.apply_input(&logged.input);
         let branch = &mut self.branches[self.current.0];
         branch.inputs.push(logged);
