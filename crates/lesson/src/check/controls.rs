@@ -1,11 +1,14 @@
 //! Checks each control of a playground in its starting world.
 
 use windtunnel_console::Session;
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
 
 use crate::format::condition::{Condition, Context, Query};
 use crate::format::controls::{ControlAction, Controls, Values};
 use crate::format::error::Diagnostic;
+use crate::play::budget::Budget;
+use crate::play::driver::Driver;
 use crate::play::press::{Press, PressError};
 
 /// Returns the errors of the control with this index: it names something that is missing in a world, or its
@@ -42,7 +45,7 @@ pub(crate) fn control_failure(
     start: &World,
 ) -> Option<Diagnostic> {
     let press = first_press(controls, index, start)?.ok()?;
-    let why = run_briefly(press, start.clone()).err()?.why;
+    let why = first_error(press, start.clone())?.why;
     let why = why.trim_start_matches("nats: ");
     let what = format!("in the initial state, this control gets an error: {why}");
     Some(Diagnostic::new(controls.all.get(index)?.line, what))
@@ -67,19 +70,15 @@ fn first_press(
     Some(controls.press(index, &values, &Session::new("cli"), world))
 }
 
-/// Runs a press for as many steps as a few requests take.
-fn run_briefly(mut press: Press, mut world: World) -> Result<(), PressError> {
+/// Runs a press for as many steps as a few requests take, and returns its error if it fails by then.
+fn first_error(press: Press, mut world: World) -> Option<PressError> {
     const MAX_STEPS: usize = 150;
-    let mut console = Session::new("cli");
+    let mut driver = Driver::new(Budget::generous());
+    driver.press(press, &mut world, &mut ()).ok()?;
     for _ in 0..MAX_STEPS {
-        let mut inputs = console.poll(&world);
-        if inputs.is_empty() {
-            inputs = press.poll(&mut console, &world)?;
-        }
-        let is_refused = inputs.iter().any(|input| world.try_apply_input(input).is_err());
-        if is_refused || press.is_over() || (inputs.is_empty() && !world.step()) {
+        if !driver.is_pressing() || !driver.step(Time::MAX, &mut world, &mut ()).ok()? {
             break;
         }
     }
-    Ok(())
+    driver.press_error
 }
