@@ -33,6 +33,9 @@ const MAX_OUTPUT: u64 = 3_000 * LINE_COST;
 /// The cost of running the script of a command, in the unit of [`Allowance::reads`].
 const COMMAND_COST: u64 = 1_000;
 
+/// The events that a poll counts as on a meter, for each command and each of its calls.
+const POLL_EVENTS: u64 = 4;
+
 /// The added cost of each call that a command has made.
 const CALL_COST: u64 = 200;
 
@@ -94,6 +97,8 @@ pub struct Budget {
     limits: Allowance,
     /// False for a lesson of this repository, in which only events are limited.
     is_strict: bool,
+    /// The total of the world's meter at which the run stops, for runs that share a limit.
+    meter_limit: Option<Work>,
     events: u64,
     sent_bytes: u64,
     /// The bytes that commands have published. An app that is cut off keeps them, but sends nothing.
@@ -109,11 +114,17 @@ impl Budget {
         Self { is_strict: false, ..Self::strict(GENEROUS) }
     }
 
+    /// Returns a budget that ends when the world's meter passes `total`. Polls count as work there too.
+    pub fn until_meter(total: Work) -> Self {
+        Self { meter_limit: Some(total), ..Self::generous() }
+    }
+
     /// Returns the budget for a part of a third-party lesson.
     pub(crate) const fn strict(limits: Allowance) -> Self {
         Self {
             limits,
             is_strict: true,
+            meter_limit: None,
             events: 0,
             sent_bytes: 0,
             published_bytes: 0,
@@ -234,6 +245,10 @@ impl Budget {
         session: &Session,
         world: &World,
     ) -> Result<(), String> {
+        if self.meter_limit.is_some() {
+            let commands: usize = session.unfinished().map(|(_, calls)| 1 + calls).sum();
+            world.meter().add(Work { events: POLL_EVENTS * commands as u64, bytes: 0 });
+        }
         if self.is_strict {
             for (entry, calls) in session.unfinished() {
                 self.reads += COMMAND_COST
@@ -266,6 +281,9 @@ impl Budget {
                 "{part} does not finish within {events} simulator events; shorten the wait, or use fewer \
                  or slower apps"
             ));
+        }
+        if self.meter_limit.is_some_and(|limit| world.meter().total().exceeds(limit)) {
+            return Err(format!("{part} needs too much work"));
         }
         if !self.is_strict {
             return Ok(());
