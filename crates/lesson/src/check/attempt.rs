@@ -9,13 +9,12 @@ use crate::format::model::{
     ActionKind, DEFAULT_TIMEOUT, Goal, GoalMiss, ItemId, LessonAction, Part,
 };
 use crate::format::prose::plain;
-use crate::play::autoplay::Autoplay;
 use crate::play::budget::Budget;
 use crate::play::compare::first_difference;
-use crate::play::design;
-use crate::play::playthrough::{
-    Judgement, LessonEvent, MissReason, Playthrough, PollResult, WaitReason,
-};
+use crate::play::design::{self, LoggedWorld};
+use crate::play::driver::Driver;
+use crate::play::playthrough::{Judgement, LessonEvent, MissReason, Playthrough, WaitReason};
+use crate::play::script::{Script, Timeouts};
 
 /// The time for the effects of a command.
 const SETTLE_AFTER_COMMAND: Span = Span::secs(2);
@@ -70,10 +69,11 @@ pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
 /// An attempt that is being played, one step of the engine at a time.
 #[derive(Debug)]
 pub(crate) struct AttemptRun {
-    /// A copy of the lesson that only runs the learner's actions, in a console of their own.
-    learner: Playthrough,
-    /// The lesson itself, which looks at the world after every step.
-    lesson: Autoplay,
+    /// Runs the lesson, and beside it the learner's actions in a console of their own.
+    pub(crate) driver: Driver<Playthrough>,
+    tried: LoggedWorld,
+    /// True once the first of the learner's actions has begun.
+    has_begun: bool,
     /// The step and item of the task.
     place: ItemId,
     began: Time,
@@ -86,39 +86,30 @@ pub(crate) struct AttemptRun {
 }
 
 impl AttemptRun {
-    /// Applies the next inputs, or steps the engine. Returns false at the end.
-    pub(crate) fn advance(&mut self, budget: &mut Budget) -> bool {
-        let goes_on = self.advance_within(budget);
+    /// Takes one step of the driver. Returns false at the end.
+    pub(crate) fn advance(&mut self) -> bool {
+        let goes_on = self.try_advance();
         self.budget_error = goes_on.clone().err();
         goes_on.unwrap_or(false)
     }
 
-    fn advance_within(&mut self, budget: &mut Budget) -> Result<bool, String> {
-        budget.admit_poll(self.lesson.play(), self.lesson.history().cursor())?;
-        budget.admit_commands(self.learner.session(), self.lesson.history().cursor())?;
-        let wanted = self.lesson.poll();
-        let world = self.lesson.history().cursor();
-        let is_task_open = self.lesson.play().place() == self.place;
-        let lesson_needs_engine = matches!(wanted, PollResult::Wait(WaitReason::Engine));
-        let next = match wanted {
-            PollResult::Apply(_) => wanted,
-            PollResult::Wait(_) => match self.learner.poll_actions(world) {
-                Some(inputs) if !inputs.is_empty() => PollResult::Apply(inputs),
-                no_inputs => {
-                    let now = world.now();
-                    // `None` means that all actions are done; those that hang count as done after the
-                    // timeout.
-                    let actions_ended = no_inputs.is_none() || now > self.began + DEFAULT_TIMEOUT;
-                    let is_over = actions_ended
-                        && (!is_task_open || now > *self.end.get_or_insert(now + self.settle_time));
-                    if is_over && !lesson_needs_engine {
-                        return Ok(false);
-                    }
-                    PollResult::Wait(WaitReason::Engine)
-                }
-            },
-        };
-        budget.answer(&mut self.lesson, next)
+    fn try_advance(&mut self) -> Result<bool, String> {
+        let LoggedWorld { world, inputs } = &mut self.tried;
+        if !self.has_begun {
+            self.has_begun = true;
+            self.driver.poll(world, inputs)?;
+        }
+        let now = world.now();
+        let lesson = &self.driver.lesson;
+        // Actions that hang count as done after the timeout.
+        let actions_ended = !self.driver.is_running_script() || now > self.began + DEFAULT_TIMEOUT;
+        let is_over = actions_ended
+            && (lesson.place() != self.place
+                || now > *self.end.get_or_insert(now + self.settle_time));
+        if is_over && lesson.last_wait_reason() != Some(WaitReason::Engine) {
+            return Ok(false);
+        }
+        self.driver.step(Time::MAX, world, inputs)
     }
 }
 
@@ -129,10 +120,9 @@ impl OpenTask<'_> {
         if self.goal.tests.is_empty() {
             return self.result(&run);
         }
-        let inputs = run.lesson.run().inputs;
+        let LoggedWorld { world, inputs } = &run.tried;
         let failure = block_on(async |meter| {
-            let world = run.lesson.history().cursor();
-            let design = design::Design::new(&self.play, &inputs, world, meter).await;
+            let design = design::Design::new(&self.play, inputs, world, meter).await;
             design::first_failure(&self.play, &design, meter).await
         });
         match failure {
@@ -144,23 +134,24 @@ impl OpenTask<'_> {
     }
 
     fn play_out(&self, actions: &[LessonAction]) -> AttemptRun {
-        let mut run = self.begin(actions);
-        let mut budget = Budget::generous();
-        while run.advance(&mut budget) {}
+        let mut run = self.begin(actions, Budget::generous());
+        while run.advance() {}
         run
     }
 
     /// Starts to play these actions as the learner's.
-    pub(crate) fn begin(&self, actions: &[LessonAction]) -> AttemptRun {
+    pub(crate) fn begin(&self, actions: &[LessonAction], budget: Budget) -> AttemptRun {
         let is_typed = |action: &LessonAction| matches!(action.kind, ActionKind::Type { .. });
         let only_commands = !actions.is_empty() && actions.iter().all(is_typed);
-        let mut learner = self.play.clone();
-        let mut play = self.play.clone();
-        learner.start_actions(actions);
-        play.record_attempt(self.world);
+        let mut driver = Driver::with_lesson(self.play.clone(), budget);
+        driver.lesson.record_attempt(self.world);
+        driver.console = self.play.session().clone();
+        let script = Script::new(actions.to_vec(), Timeouts::LESSON);
+        driver.start_script(script, self.play.context(self.world));
         AttemptRun {
-            learner,
-            lesson: Autoplay::from(play, self.world.clone()),
+            driver,
+            tried: LoggedWorld::new(self.world),
+            has_begun: false,
             place: self.play.place(),
             began: self.world.now(),
             settle_time: if only_commands { SETTLE_AFTER_COMMAND } else { SETTLE_AFTER_FAULT },
@@ -170,8 +161,8 @@ impl OpenTask<'_> {
     }
 
     fn result(&self, run: &AttemptRun) -> Attempt {
-        let play = run.lesson.play();
-        let world = run.lesson.history().cursor();
+        let play = &run.driver.lesson;
+        let world = &run.tried.world;
         if play.place() == self.play.place() {
             return Attempt::Missed(play.miss(world));
         }

@@ -11,9 +11,8 @@ use crate::format::model::{Item, ItemId, Lesson, Part};
 use crate::format::prose::{self, LinkTarget, StyledText};
 use crate::play::autoplay::Autoplay;
 use crate::play::budget::Budget;
-use crate::play::playthrough::{
-    LessonEvent, PlayedEntry, Playthrough, PollResult, TestRun, WaitReason,
-};
+use crate::play::driver::Driver;
+use crate::play::playthrough::{LessonEvent, PlayedEntry, Playthrough, TestRun, WaitReason};
 
 /// The time for which an idle learner is simulated; no goal may be reached in it.
 const IDLE_TIME: Span = Span::secs(10);
@@ -90,7 +89,6 @@ pub fn play(lesson: &Arc<Lesson>) -> Result<CheckedLesson, TopologyError> {
 #[derive(Debug)]
 pub(crate) struct Checker {
     autoplay: Autoplay,
-    budget: Budget,
     /// The position of the world when the check began.
     start_position: u64,
     failures: Vec<Diagnostic>,
@@ -105,10 +103,12 @@ pub(crate) struct Checker {
 impl Checker {
     /// Starts to check a lesson in the world in which it begins.
     pub(crate) fn new(lesson: &Arc<Lesson>, world: World, budget: Budget) -> Self {
+        let start_position = world.position();
+        let mut autoplay = Autoplay::from(Playthrough::new(Arc::clone(lesson), &world), world);
+        autoplay.driver.budget = budget;
         Self {
-            start_position: world.position(),
-            autoplay: Autoplay::from(Playthrough::new(Arc::clone(lesson), &world), world),
-            budget,
+            start_position,
+            autoplay,
             failures: Vec::new(),
             awaited_goals: BTreeSet::new(),
             idle: None,
@@ -129,19 +129,22 @@ impl Checker {
         line(self.play())
     }
 
-    /// Advances by one input or engine step. Returns false at the end, and fails if the budget is exceeded.
+    /// Advances by one step of a driver. Returns false at the end, and fails if the budget is exceeded.
+    ///
+    /// An idle run continues the budget of the lesson, and hands it back at its end.
     pub(crate) fn advance(&mut self) -> Result<bool, String> {
         if let Some(idle) = &mut self.idle {
-            if let Some(is_reached) = idle.advance(&mut self.budget)? {
-                let what = "this goal is reached by doing nothing".to_owned();
-                self.failures.extend(is_reached.then_some(Diagnostic::new(idle.line, what)));
+            if !idle.advance()? {
+                self.failures.extend(idle.failure());
+                self.autoplay.driver.budget = idle.driver.budget.clone();
                 self.idle = None;
             }
             return Ok(true);
         }
         if let Some(idle) = &mut self.idle_program {
-            if !idle.advance(&mut self.budget)? {
+            if !idle.advance()? {
                 self.failures.extend(idle.failure());
+                self.autoplay.driver.budget = idle.driver.budget.clone();
                 self.idle_program = None;
             }
             return Ok(true);
@@ -149,25 +152,40 @@ impl Checker {
         if self.autoplay.is_over() {
             return Ok(false);
         }
-        self.budget.admit_poll(self.autoplay.play(), self.autoplay.history().cursor())?;
-        let next = self.autoplay.poll();
-        let play = self.autoplay.play();
-        let world = self.autoplay.history().cursor();
-        if let PollResult::Wait(WaitReason::Goal(item)) = next {
-            self.awaited_goals.insert(ItemId { step: play.step(), item });
-            match IdleProgram::new(play, world) {
-                None => {
-                    self.idle = (!play.is_solving_goal()).then(|| IdleLearner::new(play, world))
-                }
-                Some(Ok(idle)) => self.idle_program = Some(idle),
-                Some(Err(why)) => self.failures.push(Diagnostic::new(line(play), why)),
-            }
+        let waiting = self.autoplay.waiting();
+        if let Some(WaitReason::Goal(item)) = waiting
+            && self.awaited_goals.insert(ItemId { step: self.play().step(), item })
+        {
+            self.begin_idle_run()?;
+            return Ok(true);
         }
-        let ends = matches!(next, PollResult::Wait(WaitReason::End | WaitReason::Stuck));
-        if !self.budget.answer(&mut self.autoplay, next)? && !ends {
+        let ends = matches!(waiting, Some(WaitReason::End | WaitReason::Stuck));
+        if !self.autoplay.try_advance(&mut ())? && !ends {
             self.failures.push(Diagnostic::new(self.line(), "nothing more happens"));
         }
         Ok(true)
+    }
+
+    /// Begins to check that the goal which has just appeared is not reached by doing nothing.
+    fn begin_idle_run(&mut self) -> Result<(), String> {
+        let play = self.autoplay.play();
+        let world = self.autoplay.history().cursor();
+        let budget = self.autoplay.driver.budget.clone();
+        let Some(exercise) = play.exercise() else {
+            self.idle = Some(IdleLearner::new(play, world, budget));
+            return Ok(());
+        };
+        let add = Input::AddClient(exercise.client(world));
+        if let Err(why) = world.check(&add) {
+            self.failures.push(Diagnostic::new(line(play), why.to_string()));
+        } else if let Some(test) = TestRun::for_program(play, world) {
+            let mut driver = Driver::with_lesson(test, budget);
+            let mut world = world.clone();
+            driver.apply(add, &mut world, &mut ())?;
+            driver.poll(&mut world, &mut ())?;
+            self.idle_program = Some(IdleProgram { driver, world, line: line(play) });
+        }
+        Ok(())
     }
 
     /// Returns the result of what was played.
@@ -221,7 +239,7 @@ fn line(play: &Playthrough) -> u32 {
 /// A learner who does nothing in an open goal.
 #[derive(Debug)]
 struct IdleLearner {
-    play: Playthrough,
+    driver: Driver<Playthrough>,
     world: World,
     /// The line of the goal.
     line: u32,
@@ -231,68 +249,51 @@ struct IdleLearner {
 }
 
 impl IdleLearner {
-    fn new(play: &Playthrough, world: &World) -> Self {
-        let line = line(play);
-        let initial_log_len = play.log().len();
-        let end = world.now() + IDLE_TIME;
-        Self { play: play.clone(), world: world.clone(), line, initial_log_len, end }
+    fn new(play: &Playthrough, world: &World, budget: Budget) -> Self {
+        Self {
+            driver: Driver::with_lesson(play.clone(), budget),
+            world: world.clone(),
+            line: line(play),
+            initial_log_len: play.log().len(),
+            end: world.now() + IDLE_TIME,
+        }
     }
 
-    /// Lets one step happen. Returns whether the goal is reached, once that is known.
-    fn advance(&mut self, budget: &mut Budget) -> Result<Option<bool>, String> {
-        budget.admit_poll(&self.play, &self.world)?;
-        let is_open = matches!(self.play.poll(&self.world), PollResult::Wait(WaitReason::Goal(_)));
-        if !is_open || self.play.log().len() > self.initial_log_len {
-            return Ok(Some(true));
-        }
-        let is_over = self.world.next_at().is_none_or(|next| next > self.end)
-            || !budget.step(&mut self.world)?;
-        Ok(is_over.then_some(false))
+    /// Takes one step. Returns false once the goal is reached or the time is over.
+    fn advance(&mut self) -> Result<bool, String> {
+        Ok(self.failure().is_none() && self.driver.step(self.end, &mut self.world, &mut ())?)
+    }
+
+    /// Returns an error if the goal is reached.
+    fn failure(&self) -> Option<Diagnostic> {
+        let is_reached = self.driver.lesson.log().len() > self.initial_log_len;
+        is_reached.then(|| Diagnostic::new(self.line, "this goal is reached by doing nothing"))
     }
 }
 
 /// The test of a program without code. It needs no runtime, and must fail.
 #[derive(Debug)]
 struct IdleProgram {
-    run: TestRun,
+    driver: Driver<TestRun>,
     world: World,
     /// The line of the exercise.
     line: u32,
 }
 
 impl IdleProgram {
-    /// Begins the test of the open exercise, if there is one. Fails if its app cannot be added.
-    fn new(play: &Playthrough, world: &World) -> Option<Result<Self, String>> {
-        let add = Input::AddClient(play.exercise()?.client(world));
-        if let Err(why) = world.check(&add) {
-            return Some(Err(why.to_string()));
-        }
-        let run = TestRun::for_program(play, world)?;
-        let mut world = world.clone();
-        world.try_apply_input(&add).ok()?;
-        Some(Ok(Self { run, world, line: line(play) }))
-    }
-
-    /// Lets one step happen. Returns false once the test is over.
-    fn advance(&mut self, budget: &mut Budget) -> Result<bool, String> {
-        budget.admit_poll(self.run.play(), &self.world)?;
-        let inputs = self.run.poll(&self.world);
-        let Some(wake) = self.run.wakes_at() else { return Ok(false) };
-        for input in &inputs {
-            budget.apply(&mut self.world, input)?;
-        }
-        if inputs.is_empty() {
-            budget.step_until(&mut self.world, wake)?;
-        }
-        Ok(true)
+    /// Takes one step. Returns false once the test is over.
+    fn advance(&mut self) -> Result<bool, String> {
+        let is_running = self.driver.lesson.judgement().is_none();
+        Ok(is_running && self.driver.step(Time::MAX, &mut self.world, &mut ())?)
     }
 
     /// Returns what is wrong with the test.
     fn failure(&self) -> Option<Diagnostic> {
-        let passes = self.run.judgement().is_some_and(|judgement| judgement.has_passed);
+        let test = &self.driver.lesson;
+        let passes = test.judgement().is_some_and(|judgement| judgement.has_passed);
         let too_easy =
             passes.then_some((self.line, "a program that does nothing passes this test"));
-        self.run.refusal().or(too_easy).map(|(line, what)| Diagnostic::new(line, what))
+        test.refusal().or(too_easy).map(|(line, what)| Diagnostic::new(line, what))
     }
 }
 

@@ -4,17 +4,22 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{History, KEYFRAME_INTERVAL, TopologyError, World};
 use windtunnel_what_if::RecordedRun;
 
 use crate::format::model::{ItemId, Lesson, Part};
-use crate::play::playthrough::{Playthrough, PollResult, WaitReason};
+use crate::play::budget::Budget;
+use crate::play::driver::{Driver, Observer};
+use crate::play::playthrough::{Playthrough, WaitReason};
 
 /// A lesson that plays itself.
 #[derive(Debug, Clone)]
 pub struct Autoplay {
-    play: Playthrough,
+    pub(crate) driver: Driver<Playthrough>,
     history: History,
+    /// True once the lesson has been polled in this world.
+    has_begun: bool,
     ended: bool,
 }
 
@@ -31,12 +36,17 @@ impl Autoplay {
 
     /// Continues a lesson from its current place in a world.
     pub fn from(play: Playthrough, world: World) -> Self {
-        Self { play, history: History::new(world, KEYFRAME_INTERVAL), ended: false }
+        Self {
+            driver: Driver::with_lesson(play, Budget::generous()),
+            history: History::new(world, KEYFRAME_INTERVAL),
+            has_begun: false,
+            ended: false,
+        }
     }
 
     /// Returns the lesson as far as it has been played.
     pub const fn play(&self) -> &Playthrough {
-        &self.play
+        &self.driver.lesson
     }
 
     /// Returns the history of its world.
@@ -60,65 +70,50 @@ impl Autoplay {
         self.ended
     }
 
-    /// Returns the next thing the lesson needs.
-    pub fn poll(&mut self) -> PollResult {
-        self.play.poll(self.history.cursor())
+    /// Returns what the lesson waits for; `None` at its beginning and right after a decision.
+    pub fn waiting(&self) -> Option<WaitReason> {
+        if self.has_begun { self.play().last_wait_reason() } else { None }
     }
 
-    /// Does what the lesson needs: gives inputs, advances the world, predicts, reaches goals, goes on to the
-    /// next step. False if the lesson cannot continue.
-    pub fn answer(&mut self, wanted: PollResult) -> bool {
-        let goes_on = match wanted {
-            PollResult::Apply(inputs) => {
-                for input in inputs {
-                    self.history.apply_input(input);
-                }
-                true
-            }
-            PollResult::Wait(WaitReason::Engine) => self.step_engine(),
-            PollResult::Wait(WaitReason::Choice(item)) => {
-                let expected = match self.part(item) {
+    /// Does the next thing that the lesson needs, and calls `observe` with the world after each step and
+    /// input. Returns false once the lesson cannot continue.
+    pub fn advance(&mut self, observe: &mut impl FnMut(&World)) -> bool {
+        self.try_advance(observe).unwrap_or(false)
+    }
+
+    /// Does what [`Self::advance`] does, but fails if the driver's budget is exceeded.
+    pub(crate) fn try_advance(&mut self, observer: &mut dyn Observer) -> Result<bool, String> {
+        if self.ended {
+            return Ok(false);
+        }
+        let goes_on = self.answer(observer);
+        self.ended = goes_on != Ok(true);
+        goes_on
+    }
+
+    /// Advances the world, predicts, reaches a goal or goes on to the next step, whichever is needed.
+    fn answer(&mut self, observer: &mut dyn Observer) -> Result<bool, String> {
+        let Some(reason) = self.waiting() else {
+            self.has_begun = true;
+            self.driver.poll(&mut self.history, observer)?;
+            return Ok(true);
+        };
+        let play = &mut self.driver.lesson;
+        let world = self.history.cursor();
+        match reason {
+            WaitReason::Choice(item) => {
+                let expected = match play.lesson().part(ItemId { step: play.step(), item }) {
                     Some(Part::Ask(ask)) => ask.expected,
                     _ => 0,
                 };
-                self.play.choose(item, Some(expected))
+                Ok(play.choose(item, Some(expected)))
             }
-            PollResult::Wait(WaitReason::Goal(_)) => {
-                self.play.solve_goal(self.history.cursor()) || self.step_engine()
+            WaitReason::Goal(_) if play.solve_goal(world) => Ok(true),
+            WaitReason::Engine | WaitReason::Goal(_) => {
+                self.driver.step(Time::MAX, &mut self.history, observer)
             }
-            PollResult::Wait(WaitReason::Next) => self.play.next(self.history.cursor()).is_some(),
-            PollResult::Wait(WaitReason::End | WaitReason::Stuck) => false,
-        };
-        self.ended |= !goes_on;
-        goes_on
-    }
-
-    /// Does the next thing the lesson needs, then calls `observe` with the world. Returns false once the
-    /// lesson cannot continue.
-    pub fn advance(&mut self, observe: &mut impl FnMut(&World)) -> bool {
-        if self.ended {
-            return false;
-        }
-        let wanted = self.poll();
-        let goes_on = self.answer(wanted);
-        observe(self.history.cursor());
-        goes_on
-    }
-
-    /// Returns the content of an item of the current step.
-    pub fn part(&self, item: usize) -> Option<&Part> {
-        self.play.lesson().part(ItemId { step: self.play.step(), item })
-    }
-
-    /// Advances by one step, or to the time at which the lesson must be polled again.
-    fn step_engine(&mut self) -> bool {
-        let next = self.history.next_at();
-        match self.play.wakes_at() {
-            Some(wake) if next.is_none_or(|next| next > wake) => {
-                self.history.idle_until(wake);
-                self.history.cursor().now() >= wake
-            }
-            _ => self.history.forward(),
+            WaitReason::Next => Ok(play.next(world).is_some()),
+            WaitReason::End | WaitReason::Stuck => Ok(false),
         }
     }
 }

@@ -9,13 +9,12 @@ use std::collections::BTreeMap;
 
 use windtunnel_console::{Output, Session};
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{EventId, EventKind, Machine, Meter, Time, Work};
+use windtunnel_engine::kernel::{EventId, EventKind, Machine, Meter, Work};
 use windtunnel_engine::world::{Input, Topology, TopologyError, World};
 
 use crate::format::condition::Extent;
 use crate::format::model::{Item, ItemId, Part};
-use crate::play::autoplay::Autoplay;
-use crate::play::playthrough::{Playthrough, PollResult};
+use crate::play::playthrough::Playthrough;
 
 /// The most messages that one command of a third-party lesson may publish.
 const MAX_MESSAGES: u64 = 500;
@@ -145,36 +144,12 @@ impl Budget {
         Ok(world)
     }
 
-    /// Does what [`Autoplay::answer`] does, and counts the work.
-    pub(crate) fn answer(
-        &mut self,
-        autoplay: &mut Autoplay,
-        wanted: PollResult,
-    ) -> Result<bool, String> {
-        if let PollResult::Apply(inputs) = &wanted {
-            inputs.iter().try_for_each(|input| self.admit(input))?;
-        }
-        let before = autoplay.history().cursor().sim().trace().len();
-        let goes_on = autoplay.answer(wanted);
-        self.spend(autoplay.history().cursor(), before)?;
-        Ok(goes_on)
-    }
-
     /// Does what [`World::step`] does, and counts the work.
     pub(crate) fn step(&mut self, world: &mut World) -> Result<bool, String> {
         let before = world.sim().trace().len();
         let has_stepped = world.step();
         self.spend(world, before)?;
         Ok(has_stepped)
-    }
-
-    /// Takes the next step if it is due by `wake`, and otherwise lets time pass until then.
-    pub(crate) fn step_until(&mut self, world: &mut World, wake: Time) -> Result<(), String> {
-        match world.next_at() {
-            Some(next) if next <= wake => _ = self.step(world)?,
-            _ => world.idle_until(wake),
-        }
-        Ok(())
     }
 
     /// Gives an input to a world, and counts the work. An input that is rejected does nothing.

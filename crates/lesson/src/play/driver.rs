@@ -7,6 +7,8 @@ use windtunnel_engine::world::{History, Input, World};
 use super::budget::Budget;
 use super::playthrough::{Playthrough, PollResult, TestRun};
 use super::press::{Press, PressError};
+use super::script::{Script, ScriptError};
+use crate::format::condition::Context;
 
 /// The running scripts of one run, and its budget. Each call borrows the world, and an [`Observer`].
 ///
@@ -20,6 +22,10 @@ pub struct Driver<L = ()> {
     presses: Vec<Press>,
     /// The error of the latest press that has failed.
     pub(crate) press_error: Option<PressError>,
+    /// Actions that, unlike a press, go on after an error, with the moment from which their conditions count.
+    script: Option<(Script, Context)>,
+    /// The latest error of `script`.
+    pub(crate) script_error: Option<ScriptError>,
     /// The time for which a command of `console` waits, as of the last poll.
     console_wakes_at: Option<Time>,
 }
@@ -71,6 +77,8 @@ impl<L: LessonScript> Driver<L> {
             console: Session::new("cli"),
             presses: Vec::new(),
             press_error: None,
+            script: None,
+            script_error: None,
             console_wakes_at: None,
         }
     }
@@ -83,6 +91,17 @@ impl<L: LessonScript> Driver<L> {
     /// Returns whether a press has commands left.
     pub const fn is_pressing(&self) -> bool {
         !self.presses.is_empty()
+    }
+
+    /// Starts actions that go on after an error. They begin with the next [`Self::poll`].
+    pub(crate) fn start_script(&mut self, script: Script, context: Context) {
+        self.script = Some((script, context));
+        self.script_error = None;
+    }
+
+    /// Returns whether the actions of [`Self::start_script`] have yet to end.
+    pub(crate) fn is_running_script(&self) -> bool {
+        self.script.as_ref().is_some_and(|(script, _)| !script.is_over())
     }
 
     /// Starts a press, and applies its first inputs.
@@ -168,6 +187,13 @@ impl<L: LessonScript> Driver<L> {
     }
 
     fn due_inputs_of_presses(&mut self, world: &World) -> Vec<Input> {
+        while let Some((script, context)) = &mut self.script {
+            match script.poll(&mut self.console, world, context) {
+                Ok(inputs) if inputs.is_empty() => break,
+                Ok(inputs) => return inputs,
+                Err(error) => self.script_error = Some(error),
+            }
+        }
         let mut inputs = Vec::new();
         for press in &mut self.presses {
             match press.poll(&mut self.console, world) {
@@ -242,12 +268,17 @@ impl<L: LessonScript> Drive for Run<'_, L> {
         match kind {
             ScriptKind::Lesson => self.driver.lesson.wake_time(),
             ScriptKind::Console => self.driver.console_wakes_at,
-            ScriptKind::Presses => self.driver.presses.iter().filter_map(Press::wakes_at).min(),
+            ScriptKind::Presses => {
+                let script = self.driver.script.as_ref();
+                let of_script = script.and_then(|(script, context)| script.wakes_at(context));
+                self.driver.presses.iter().filter_map(Press::wakes_at).chain(of_script).min()
+            }
         }
     }
 
     fn awaits_condition(&self) -> bool {
         self.driver.presses.iter().any(Press::awaits_condition)
+            || self.driver.script.as_ref().is_some_and(|(script, _)| script.awaits_condition())
     }
 }
 

@@ -10,5 +10,5 @@ pub(crate) mod design_changes;
 pub(crate) mod driver;
 pub(crate) mod playthrough;
 pub(crate) mod press;
-mod script;
+pub(crate) mod script;
 mod start;

@@ -11,7 +11,7 @@ use windtunnel_engine::world::{Input, Role, World};
 
 use crate::format::condition::{Condition, Context, Query};
 use crate::format::controls::{ControlAction, FillBudget};
-use crate::format::model::{ActionKind, LessonAction, change_settings};
+use crate::format::model::{ActionKind, DEFAULT_TIMEOUT, LessonAction, change_settings};
 
 /// The longest waits of a script. Each counts from the moment at which its wait begins.
 #[derive(Debug, Clone, Copy)]
@@ -20,6 +20,12 @@ pub(crate) struct Timeouts {
     pub(crate) command: Option<Span>,
     /// For a condition.
     pub(crate) condition: Span,
+}
+
+impl Timeouts {
+    /// The timeouts for the actions of a lesson.
+    pub(crate) const LESSON: Self =
+        Self { command: Some(DEFAULT_TIMEOUT), condition: DEFAULT_TIMEOUT };
 }
 
 /// The reason why an action has failed.
@@ -88,12 +94,13 @@ impl Script {
         self.wait.as_ref().is_some_and(|wait| !matches!(wait.awaited, Awaited::Command(_)))
     }
 
-    /// Returns the time at which the awaited condition changes even if nothing happens.
+    /// Returns the time at which the current wait may end or fail even if nothing happens.
     pub(crate) fn wakes_at(&self, context: &Context) -> Option<Time> {
-        match &self.wait.as_ref()?.awaited {
+        let changes_at = match &self.wait.as_ref()?.awaited {
             Awaited::Condition(condition) => condition.changes_at(context),
             Awaited::Command(_) | Awaited::Ready => None,
-        }
+        };
+        changes_at.into_iter().chain(self.fails_at()).min()
     }
 
     /// Returns the time at which the current wait fails.

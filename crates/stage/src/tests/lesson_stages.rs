@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::world::Growth;
 use windtunnel_engine::world::faults::POWER_CUT;
-use windtunnel_lesson::{Autoplay, PollResult, WaitReason};
+use windtunnel_lesson::{Autoplay, WaitReason};
 use windtunnel_model::{CellKind, Icon, LinkLineKind, Point, Sign};
 use windtunnel_testing::files_in;
 
@@ -38,8 +38,7 @@ fn play(file: &str, mut check: impl FnMut(&World)) {
     let mut autoplay = Autoplay::new(&read_lesson(file)).unwrap();
     let mut last_rest = None;
     loop {
-        let wanted = autoplay.poll();
-        if let PollResult::Wait(reason) = wanted
+        if let Some(reason) = autoplay.waiting()
             && reason != WaitReason::Engine
         {
             assert_ne!(reason, WaitReason::Stuck, "{file}");
@@ -50,7 +49,7 @@ fn play(file: &str, mut check: impl FnMut(&World)) {
             }
             last_rest = rest;
         }
-        if !autoplay.answer(wanted) {
+        if !autoplay.advance(&mut |_| {}) {
             return;
         }
     }

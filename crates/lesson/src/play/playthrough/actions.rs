@@ -10,8 +10,6 @@ use crate::saved_run::place::Decision;
 
 use super::{LessonEvent, Playthrough};
 
-const TIMEOUTS: Timeouts = Timeouts { command: Some(DEFAULT_TIMEOUT), condition: DEFAULT_TIMEOUT };
-
 /// The actions of an item, in progress.
 #[derive(Debug, Clone)]
 pub(super) struct ActionQueue {
@@ -21,14 +19,14 @@ pub(super) struct ActionQueue {
 
 impl ActionQueue {
     pub(super) fn new(at: ItemId, actions: Vec<LessonAction>) -> Self {
-        Self { at, script: Script::new(actions, TIMEOUTS) }
+        Self { at, script: Script::new(actions, Timeouts::LESSON) }
     }
 }
 
 impl Playthrough {
     /// Continues the actions in progress, and returns the inputs to apply now. The list is empty if the
     /// actions wait for the engine. Returns `None` if no action is left.
-    pub(crate) fn poll_actions(&mut self, world: &World) -> Option<Vec<Input>> {
+    pub(super) fn poll_actions(&mut self, world: &World) -> Option<Vec<Input>> {
         // A line that the lesson did not wait for may still be running.
         let inputs = self.session.poll(world);
         if !inputs.is_empty() {
@@ -97,7 +95,7 @@ impl Playthrough {
     }
 
     /// Starts other actions than the lesson's; [`Self::poll_actions`] returns their inputs.
-    pub(crate) fn start_actions(&mut self, actions: &[LessonAction]) {
+    pub(super) fn start_actions(&mut self, actions: &[LessonAction]) {
         self.work = Some(ActionQueue::new(self.place(), actions.to_vec()));
     }
 

@@ -341,6 +341,11 @@ impl Playthrough {
         Some(waiting)
     }
 
+    /// Returns the reason for waiting at the last poll; `None` if the lesson must be polled first.
+    pub(crate) fn last_wait_reason(&self) -> Option<WaitReason> {
+        self.last_poll.map(|(_, reason)| reason)
+    }
+
     /// Returns the time at which to poll the lesson even if nothing happens before.
     pub fn wakes_at(&self) -> Option<Time> {
         self.wakes

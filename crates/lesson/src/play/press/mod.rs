@@ -212,8 +212,7 @@ impl Press {
 
     /// Returns the time at which it must be polled even if nothing happens until then.
     pub fn wakes_at(&self) -> Option<Time> {
-        let changes_at = self.script.wakes_at(&self.context);
-        changes_at.into_iter().chain(self.script.fails_at()).min()
+        self.script.wakes_at(&self.context)
     }
 
     /// Returns whether it waits for a condition, which any event may make true.
