@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use windtunnel_console::{Output, Session};
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{EventId, EventKind, Machine, Meter, Work};
+use windtunnel_engine::kernel::{EventId, EventKind, Meter, Work};
 use windtunnel_engine::world::{Input, Topology, TopologyError, World};
 
 use crate::format::condition::Extent;
@@ -142,22 +142,6 @@ impl Budget {
         self.events += world.sim().work().events;
         self.sent_bytes += world.sim().work().bytes;
         Ok(world)
-    }
-
-    /// Does what [`World::step`] does, and counts the work.
-    pub(crate) fn step(&mut self, world: &mut World) -> Result<bool, String> {
-        let before = world.sim().trace().len();
-        let has_stepped = world.step();
-        self.spend(world, before)?;
-        Ok(has_stepped)
-    }
-
-    /// Gives an input to a world, and counts the work. An input that is rejected does nothing.
-    pub(crate) fn apply(&mut self, world: &mut World, input: &Input) -> Result<(), String> {
-        self.admit(input)?;
-        let before = world.sim().trace().len();
-        let _ = world.try_apply_input(input);
-        self.spend(world, before)
     }
 
     /// Checks an input before it is applied: all its messages may be made in a single step.

@@ -2,21 +2,19 @@
 
 use windtunnel_console::Session;
 use windtunnel_engine::client::Call;
-use windtunnel_engine::kernel::{EventId, Meter, Span, block_on};
+use windtunnel_engine::kernel::{LoggedInput, Meter, Span, Time, block_on};
 use windtunnel_engine::world::{Growth, Input, Setup, Topology, TopologyError, World};
 
 use crate::format::condition::Context;
 use crate::format::error::Diagnostic;
 use crate::format::model::{ActionKind, Lesson, LessonAction};
 use crate::play::budget::Budget;
+use crate::play::driver::Driver;
 use crate::play::script::{Script, ScriptError, Timeouts};
 
 /// The maximum time for one line of the setup.
 const MAX_LINE_TIME: Span = Span::secs(20);
 const TIMEOUTS: Timeouts = Timeouts { command: Some(MAX_LINE_TIME), condition: MAX_LINE_TIME };
-
-/// The time after which a command is polled even if no client has heard anything.
-const POLL_INTERVAL: Span = Span::millis(100);
 
 /// The error for a line that is not allowed in a setup.
 const ONLY_IN_A_STEP: &str =
@@ -66,7 +64,7 @@ impl Lesson {
         if self.setup.is_empty() {
             return Ok(bare);
         }
-        let setup = self.run_setup(bare, &mut Budget::generous(), observe).await;
+        let setup = self.run_setup(bare, Budget::generous(), observe).await;
         World::build(setup.topology, meter, World::MAX_SETUP).await
     }
 
@@ -85,7 +83,7 @@ impl Lesson {
     pub fn setup_failures(&self) -> Result<Vec<Diagnostic>, TopologyError> {
         block_on(async |meter| {
             let bare = World::build(self.topology.clone(), meter, World::MAX_SETUP).await?;
-            Ok(self.run_setup(bare, &mut Budget::generous(), |_, _| {}).await.failures)
+            Ok(self.run_setup(bare, Budget::generous(), |_, _| {}).await.failures)
         })
     }
 
@@ -93,21 +91,21 @@ impl Lesson {
     pub(crate) async fn run_setup(
         &self,
         mut world: World,
-        budget: &mut Budget,
+        budget: Budget,
         mut observe: impl FnMut(Option<u32>, &World),
     ) -> SetupRun {
         let mut run =
             SetupRun { topology: self.topology.clone(), failures: Vec::new(), overrun: None };
-        let mut session = Session::new("cli");
+        let mut driver = Driver::new(budget);
         for action in &self.setup {
             let ActionKind::Type { line, .. } = &action.kind else { continue };
-            let ping = ping_before(line, &session, &world, &run.topology.setup);
+            let ping = ping_before(line, driver.console(), &world, &run.topology.setup);
             let lines = ping.into_iter().chain([line.clone()]);
             let typed = |line| ActionKind::Type { line, is_background: false };
             let actions = lines.map(|line| LessonAction { line: action.line, kind: typed(line) });
             let script = Script::new(actions.collect(), TIMEOUTS);
             let calls = &mut run.topology.setup;
-            let ended = match run_to_end(script, &mut session, &mut world, budget, calls).await {
+            let ended = match run_to_end(script, &mut driver, &mut world, calls).await {
                 Ok(ended) => ended,
                 Err(why) => {
                     run.overrun = Some(Diagnostic::new(action.line, why));
@@ -119,14 +117,14 @@ impl Lesson {
             run.topology = Topology { setup: run.topology.setup, ..topology_now(&world) };
             if ended.has_grown {
                 // The lesson's world has the new servers from the start, and none of them restarts.
-                match budget.build(run.topology.clone(), world.meter()).await {
+                match driver.budget.build(run.topology.clone(), world.meter()).await {
                     Ok(grown) => world = grown,
                     Err(why) => {
                         run.overrun = Some(Diagnostic::new(action.line, why.to_string()));
                         break;
                     }
                 }
-                session = Session::new("cli");
+                driver = Driver::new(driver.budget);
             }
         }
         run
@@ -162,7 +160,6 @@ fn topology_now(world: &World) -> Topology {
 }
 
 /// The result of a line of the setup.
-#[derive(Default)]
 struct Ended {
     /// True if it has added servers or links.
     has_grown: bool,
@@ -171,63 +168,31 @@ struct Ended {
 
 /// Runs a script to its end, and appends its calls. Fails if that exceeds the budget.
 async fn run_to_end(
-    mut script: Script,
-    session: &mut Session,
+    script: Script,
+    driver: &mut Driver,
     world: &mut World,
-    budget: &mut Budget,
     calls: &mut Vec<Setup>,
 ) -> Result<Ended, String> {
-    let context = Context::now(world);
-    let mut ended = Ended::default();
-    while !script.is_over() {
-        world.meter().pause().await;
-        budget.admit_commands(session, world)?;
-        let mut inputs = session.poll(world);
-        if inputs.is_empty() {
-            match script.poll(session, world, &context) {
-                Ok(due) => inputs = due,
-                Err(error) => {
-                    ended.failure = describe(error);
-                    continue;
-                }
-            }
-        }
-        if !inputs.iter().all(is_allowed_in_setup) {
-            ended.failure = Some(ONLY_IN_A_STEP.to_owned());
-            break;
-        }
-        if inputs.is_empty() && !script.is_over() && !step_to_next_poll(world, budget).await? {
-            break;
-        }
-        for input in inputs {
-            ended.has_grown |= matches!(input, Input::Grow(_));
-            if let Input::Call { client, call } = &input {
-                calls.push(Setup { client: client.clone(), call: call.clone() });
-            }
-            // An input that is rejected here is rejected again later, where the error is reported.
-            budget.apply(world, &input)?;
-        }
+    let before = (world.clone(), driver.console.clone());
+    let mut inputs: Vec<LoggedInput<Input>> = Vec::new();
+    world.meter().pause().await;
+    driver.start_script(script, Context::now(world));
+    driver.poll(world, &mut inputs)?;
+    if !inputs.iter().all(|logged| is_allowed_in_setup(&logged.input)) {
+        (*world, driver.console) = before;
+        return Ok(Ended { has_grown: false, failure: Some(ONLY_IN_A_STEP.to_owned()) });
     }
-    Ok(ended)
-}
-
-/// Takes steps until something happens at a client, or [`POLL_INTERVAL`] has passed. Each poll runs the
-/// command from its beginning, which costs more than the steps between servers. Returns false if there is no
-/// step.
-async fn step_to_next_poll(world: &mut World, budget: &mut Budget) -> Result<bool, String> {
-    let end = world.now() + POLL_INTERVAL;
-    loop {
-        let first = EventId(world.sim().trace().len());
-        if !budget.step(world)? {
-            return Ok(false);
-        }
-        let is_at_client =
-            world.sim().trace().since(first).any(|event| world.client(event.place).is_some());
-        if is_at_client || world.now() >= end {
-            return Ok(true);
-        }
+    while driver.is_running_script() && driver.step(Time::MAX, world, &mut inputs)? {
         world.meter().pause().await;
     }
+    let has_grown = inputs.iter().any(|logged| matches!(logged.input, Input::Grow(_)));
+    for logged in inputs {
+        // A call that is rejected here is rejected again later, where the error is reported.
+        if let Input::Call { client, call } = logged.input {
+            calls.push(Setup { client, call });
+        }
+    }
+    Ok(Ended { has_grown, failure: driver.script_error.take().and_then(describe) })
 }
 
 /// Returns the error for the author. A line that is still running is none.
