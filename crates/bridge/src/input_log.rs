@@ -12,7 +12,7 @@ use anyhow::{Context, Error, Result, anyhow, bail};
 use crc::{CRC_32_ISCSI, Crc, Table};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use windtunnel_engine::kernel::{Machine, Span, Time};
+use windtunnel_engine::kernel::{InputReplayer, LoggedInput, Replayed, Span, Time};
 use windtunnel_engine::world::{Input, InputError, Topology, World};
 
 pub(crate) const FILE_NAME: &str = "inputs.log";
@@ -44,15 +44,9 @@ impl<'a> InputRecord<'a> {
 
     /// Runs a world to this entry and applies its input. Returns whether all happened as recorded.
     fn replay(&self, world: &mut World) -> bool {
-        // The time alone does not order the steps of one instant, so the position is compared too. The
-        // position alone is not enough either: it does not count steps that do nothing, such as a frame for a
-        // dead process.
-        while world
-            .next_at()
-            .is_some_and(|at| at < self.at || (at == self.at && world.position() < self.position))
-            && world.step()
-        {}
-        world.idle_until(self.at);
+        let entry = LoggedInput { position: self.position, at: self.at, input: () };
+        let mut replayer = InputReplayer::new([entry], self.position);
+        while replayer.advance(world) == Replayed::Step {}
         (world.position(), world.now(), world.digest()) == (self.position, self.at, self.digest)
             && self.input.as_ref().is_none_or(|input| world.try_apply_input(input).is_ok())
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use windtunnel_engine::client::user_program::{Library, ProgramInput};
-use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, Time};
+use windtunnel_engine::kernel::{InputReplayer, LoggedInput, Machine, Meter, Replayed, Time};
 use windtunnel_engine::world::{ClientSpec, Input, Topology, World};
 
 /// The most inputs of a run that can be repeated, without the replies of programs.
@@ -36,16 +36,13 @@ impl RecordedRun {
     /// `end` if that comes first. After the run's own end, time passes without inputs.
     pub async fn replay(&self, start: &World, at: Time, end: u64, meter: &Meter) -> World {
         let mut world = start.clone();
-        let mut inputs = self.inputs.iter().peekable();
-        while world.position() < end {
-            if let Some(logged) = inputs.next_if(|logged| logged.position <= world.position()) {
-                if logged.at > at {
-                    break;
-                }
-                world.idle_until(logged.at);
-                world.apply_input(&logged.input);
-            } else if world.next_at().is_none_or(|next| next > at) || !world.step() {
-                break;
+        let inputs = self.inputs.iter().take_while(|it| it.position < end && it.at <= at);
+        let mut replayer = InputReplayer::new(inputs.cloned(), end);
+        while replayer.peek().is_some() || world.next_at().is_some_and(|next| next <= at) {
+            match replayer.advance(&mut world) {
+                Replayed::Step => {}
+                Replayed::Input(logged) => world.apply_input(&logged.input),
+                Replayed::End => break,
             }
             meter.pause().await;
         }

@@ -1,11 +1,11 @@
 //! Analyses a run: replays it, and notes what each of its inputs meant.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::client::user_program::Library;
 use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::{
-    Link, LoggedInput, Machine, Meter, ProcId, ProcState, Span, Time, block_on,
+    InputReplayer, Link, Machine, Meter, ProcId, ProcState, Replayed, Span, Time, block_on,
 };
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, StreamKey};
@@ -109,8 +109,8 @@ impl Script {
 #[derive(Debug)]
 struct Analysis {
     run: RecordedRun,
-    /// The replies of programs that are still to come.
-    replies: VecDeque<LoggedInput<Input>>,
+    /// The inputs that are still to come, with the replies of programs.
+    replayer: InputReplayer<Input>,
     runner: Runner,
     start: World,
     finder: TriggerFinder,
@@ -135,29 +135,29 @@ impl Analysis {
             setup_failures: setup_failures(&runner.world),
             libraries: run.libraries(),
             run: run.without_replies(),
-            replies: run.inputs.into_iter().filter(|logged| logged.input.is_reply()).collect(),
+            replayer: InputReplayer::new(run.inputs, run.end),
             runner,
         }
     }
 
     /// Replays a step or an input. Returns false at the end of the run.
     fn advance(&mut self) -> bool {
-        let next = self.run.inputs.get(self.actions.len());
-        let until = next.map_or(self.run.end, |logged| logged.position);
-        let position = self.runner.world.position();
-        if let Some(reply) =
-            self.replies.pop_front_if(|reply| reply.position <= position && position < until)
-        {
-            self.runner.world.idle_until(reply.at);
-            self.runner.answer = Some(reply.input);
+        let runner = &mut self.runner;
+        let (position, next_at) = (runner.world.position(), runner.world.next_at());
+        match self.replayer.advance_with(position, next_at, || runner.step()) {
+            Replayed::Step => self.finder.watch(runner),
+            Replayed::Input(logged) if logged.input.is_reply() => {
+                runner.world.idle_until(logged.at);
+                runner.answer = Some(logged.input);
+                runner.step();
+                self.finder.watch(runner);
+            }
+            Replayed::Input(logged) => {
+                runner.world.idle_until(logged.at);
+                self.analyse(&logged.input);
+            }
+            Replayed::End => return false,
         }
-        if position < until && self.runner.step() {
-            self.finder.watch(&self.runner);
-            return true;
-        }
-        let Some(logged) = next.cloned() else { return false };
-        self.runner.world.idle_until(logged.at);
-        self.analyse(&logged.input);
         true
     }
 

@@ -28,7 +28,9 @@ mod work;
 
 pub use context::{Context, Host, Process};
 pub use digest::{Digest, Fold};
-pub use history::{Branch, BranchId, History, LoggedInput, Machine, Replay};
+pub use history::{
+    Branch, BranchId, History, InputReplayer, LoggedInput, Machine, Replay, Replayed,
+};
 pub use id::{ConnId, EventId, Port, ProcId, TimerId};
 pub use job::{Job, block_on};
 pub use net::{Conn, Link, LinkSpec};

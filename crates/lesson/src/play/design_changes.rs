@@ -2,7 +2,7 @@
 //! edit or delete streams, buckets and consumers, and the changes of apps or links that its controls offer.
 
 use windtunnel_engine::client::{Call, CallOutcome, Client, OpId, kv, object};
-use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, ProcId};
+use windtunnel_engine::kernel::{InputReplayer, LoggedInput, Machine, Meter, ProcId, Replayed};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::{Input, Role, World};
 
@@ -75,28 +75,25 @@ impl Changes {
         meter: &Meter,
     ) -> Self {
         let mut world = start.clone();
-        let mut inputs =
-            inputs.iter().filter(|it| (start.position()..end).contains(&it.position)).peekable();
+        let inputs = inputs.iter().filter(|it| (start.position()..end).contains(&it.position));
+        let mut replayer = InputReplayer::new(inputs.cloned(), end);
         let mut candidates: Vec<Candidate> = Vec::new();
         let mut has_others = false;
-        while world.position() < end
-            && (inputs.peek().is_some() || candidates.iter().any(|it| it.open.is_some()))
-        {
+        while replayer.peek().is_some() || candidates.iter().any(|it| it.open.is_some()) {
             meter.pause().await;
-            if let Some(LoggedInput { at, input, .. }) =
-                inputs.next_if(|it| it.position <= world.position())
-            {
-                world.idle_until(*at);
-                if world.check(input).is_ok() {
-                    let own = Self::in_input(input, &world, start, offered);
-                    let open = MadeCall::expected(input, &world);
-                    candidates
-                        .extend(own.inputs.into_iter().map(|input| Candidate { input, open }));
-                    has_others |= own.has_others;
+            match replayer.advance(&mut world) {
+                Replayed::Step => {}
+                Replayed::Input(LoggedInput { input, .. }) => {
+                    if world.check(&input).is_ok() {
+                        let own = Self::in_input(&input, &world, start, offered);
+                        let open = MadeCall::expected(&input, &world);
+                        candidates
+                            .extend(own.inputs.into_iter().map(|input| Candidate { input, open }));
+                        has_others |= own.has_others;
+                    }
+                    world.apply_input(&input);
                 }
-                Machine::apply_input(&mut world, input);
-            } else if !world.step() {
-                break;
+                Replayed::End => break,
             }
             candidates.retain_mut(|candidate| {
                 let has_succeeded = candidate.open.and_then(|call| call.has_succeeded(&world));

@@ -14,6 +14,7 @@
 
 mod branch;
 mod replay;
+mod replayer;
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -22,6 +23,7 @@ use super::Time;
 
 pub use branch::Branch;
 pub use replay::Replay;
+pub use replayer::{InputReplayer, Replayed};
 
 /// The length of a period, in intervals between keyframes.
 const PERIOD: u64 = 32;

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use windtunnel_console::Drive;
-use windtunnel_engine::kernel::{LoggedInput, Meter, Time};
+use windtunnel_engine::kernel::{InputReplayer, LoggedInput, Meter, Replayed, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::WaitReason;
 use windtunnel_lesson::place::{Decision, Place};
@@ -43,16 +43,15 @@ pub(crate) struct Replay<'a> {
 impl Replay<'_> {
     /// Replays the inputs that the playback does not have yet, and the events after the last one.
     pub(crate) async fn run(&self, playback: &mut Playback) {
-        let mut inputs = self.inputs.iter().skip(playback.timeline.inputs().len()).peekable();
+        let inputs = self.inputs.iter().skip(playback.timeline.inputs().len()).cloned();
+        let mut replayer = InputReplayer::new(inputs, self.end);
         while self.await_turn(playback).await {
-            let until = inputs.peek().map_or(self.end, |logged| logged.position);
-            if playback.timeline.world().position() < until && playback.advance().is_some() {
-                continue;
+            let (position, next_at) = (playback.world().position(), playback.next_at());
+            match replayer.advance_with(position, next_at, || playback.advance().is_some()) {
+                Replayed::Step => {}
+                Replayed::Input(logged) => apply(playback, &logged),
+                Replayed::End => return self.complete_presentation(playback).await,
             }
-            let Some(logged) = inputs.next() else {
-                return self.complete_presentation(playback).await;
-            };
-            apply(playback, logged);
         }
     }
 
