@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Meter, Rng, Work, block_on};
-use windtunnel_lesson::controls::{Control, ControlKind, Values};
 use windtunnel_lesson::{Diagnostic, Lesson};
 
 use crate::player::command::PlayerCommand;
 use crate::player::{CaptionKind, LessonStart, OpenError, Opening, Player, SessionSource};
+use crate::random_use::{RandomUse, pick};
 
 /// The number of visits, each of which begins with the starting world.
 const VISITS: u64 = 10;
@@ -84,34 +84,12 @@ async fn open(playground: &Arc<Lesson>, meter: &Meter) -> Result<Player, OpenErr
     }
 }
 
-/// Uses one of the controls that are shown. A slider moves to any of its steps, and a field keeps its text.
+/// Uses one of the controls that are shown.
 fn press(player: &mut Player, rng: &mut Rng) {
     let Some(view) = player.view_model().controls else { return };
-    let is_usable = |(_, control): &(usize, &Control)| match control.kind {
-        ControlKind::Button | ControlKind::Slider(_) | ControlKind::Switch(_) => true,
-        ControlKind::Field => !control.actions.is_empty(),
-        ControlKind::Heading | ControlKind::File | ControlKind::Show(_) => false,
-    };
-    let usable: Vec<(usize, &Control)> = view.shown().filter(is_usable).collect();
-    let Some(&(index, _)) = pick(rng, &usable) else { return };
-    let mut values = Values::new();
-    for &(other, control) in &usable {
-        // A slider that only holds a value matters to the commands of other controls.
-        if let ControlKind::Slider(steps) = &control.kind
-            && (other == index
-                || control.query.is_none() && !view.choices.contains_key(&control.name))
-            && let Some(step) = pick(rng, steps.all())
-        {
-            values.insert(control.name.clone(), step.value.clone());
-        }
-    }
-    let mut all_values = view.choices.clone();
-    all_values.extend(values);
-    for (name, value) in all_values.clone() {
-        player.dispatch(PlayerCommand::Choose { name, value });
-    }
-    if usable.iter().any(|(other, control)| *other == index && !control.actions.is_empty()) {
-        player.dispatch(PlayerCommand::UseControl { index, values: all_values });
+    let Some(chosen) = RandomUse::pick(&view, rng) else { return };
+    for command in chosen.commands(&view) {
+        player.dispatch(command);
     }
 }
 
@@ -130,8 +108,4 @@ async fn watch(player: &mut Player, rng: &mut Rng, unseen: &mut BTreeSet<u32>, m
             return;
         }
     }
-}
-
-fn pick<'a, T>(rng: &mut Rng, items: &'a [T]) -> Option<&'a T> {
-    items.get(rng.below(items.len().max(1) as u64) as usize)
 }

@@ -6,8 +6,8 @@
 //! This crate must not know Leptos, the DOM or the wall clock: the page passes in sizes and elapsed time, so
 //! all of it is tested natively.
 //!
-//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `caption_check`,
-//! `trial`, `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
+//! The modules, lowest first; each uses only those before it: `player`, `pacing`, `random_use`,
+//! `caption_check`, `trial`, `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
 
 mod caption_check;
 pub mod drawer;
@@ -18,6 +18,7 @@ pub mod lesson_editor;
 pub mod own_figure;
 mod pacing;
 mod player;
+mod random_use;
 #[cfg(test)]
 mod sample_lesson;
 pub mod saved;
@@ -34,4 +35,5 @@ pub use player::{
     CaptionKind, FIGURE_WIDTHS, HarmNews, LessonStart, OpenError, Opened, Opening, Playback,
     Player, Runner, SessionFingerprint, SessionSource, ViewState,
 };
+pub use random_use::RandomUse;
 pub use trial::{TrialOutcome, trial_run};

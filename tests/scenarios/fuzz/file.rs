@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::controls::{Control, ControlKind, Values};
+use windtunnel_lesson::controls::Values;
 use windtunnel_lesson::third_party::{Audience, Review, ReviewVerdict};
 use windtunnel_model::{LayoutHints, ViewModel};
 use windtunnel_panels::explain::Pointer;
+use windtunnel_player::RandomUse;
 use windtunnel_player::{LessonStart, Player, PlayerCommand, SessionSource};
 
 use super::look::{draw, open_source, view_after};
@@ -50,26 +52,18 @@ impl Figure {
         Some(figure)
     }
 
-    /// Uses some controls, from the one that `choice` picks, then the timeline and the tooltips.
+    /// Uses some controls, at random with the seed `choice`, then the timeline and the tooltips.
     pub(super) fn explore(&mut self, choice: usize) {
-        let Some(view) = self.player.view_model().controls else { return };
-        let indices = Vec::from_iter(view.controls.in_figure());
-        for n in 0..indices.len().min(MAX_PRESSES) {
-            let index = indices[(choice + n) % indices.len()];
-            let Control { kind, name, actions, .. } = &view.controls.all[index];
-            let mut values = Values::new();
-            if let ControlKind::Slider(steps) = kind {
-                let value = steps.all()[choice % steps.all().len()].value.clone();
-                if actions.is_empty() {
-                    view_after(
-                        &mut self.player,
-                        PlayerCommand::Choose { name: name.clone(), value },
-                    );
-                    continue;
+        let mut rng = Rng::new(choice as u64);
+        for _ in 0..MAX_PRESSES {
+            let Some(view) = self.player.view_model().controls else { return };
+            let Some(chosen) = RandomUse::pick(&view, &mut rng) else { break };
+            for command in chosen.commands(&view) {
+                match command {
+                    PlayerCommand::UseControl { index, values } => _ = self.press(index, values),
+                    choice => _ = view_after(&mut self.player, choice),
                 }
-                values.insert(name.clone(), value);
             }
-            self.press(index, values);
         }
         for command in [
             PlayerCommand::StepBack,

@@ -1,9 +1,9 @@
 //! Tests judge the design: what else the learner does makes no difference, and skipping a task is help.
 
 use windtunnel_engine::kernel::{Rng, block_on};
-use windtunnel_lesson::controls::{ControlKind, Values};
 use windtunnel_lesson::design::Design;
 use windtunnel_lesson::design_check;
+use windtunnel_player::RandomUse;
 use windtunnel_player::host::{HostReport, Reporter, Solved};
 use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_testing::seeds;
@@ -43,20 +43,22 @@ fn trial_messages_faults_and_time_make_no_difference_to_the_tested_world() {
     for (number, lesson) in (0..).zip(challenges()) {
         for seed in seeds::chosen_or(0..1) {
             let mut rng = Rng::new(100 * seed + number);
-            let mut pick = |count: usize| rng.below(count as u64) as usize;
+            let pick = |rng: &mut Rng, lines: &[&'static str]| {
+                lines[rng.below(lines.len() as u64) as usize]
+            };
             let [mut tidy, mut playful] = [(); 2].map(|()| Learner::new(&lesson));
-            let controls = tidy.player.view_model().controls.unwrap().controls.clone();
+            let view = tidy.player.view_model().controls.unwrap();
             for _ in 0..3 {
-                playful.type_line(TRIALS[pick(TRIALS.len())]);
-                let index = pick(controls.all.len());
-                let ControlKind::Slider(steps) = &controls.all[index].kind else { continue };
-                let value = steps.all()[pick(steps.all().len())].value.clone();
-                let values = Values::from([(controls.all[index].name.clone(), value)]);
+                playful.type_line(pick(&mut rng, &TRIALS));
+                let RandomUse { index, values } = RandomUse::pick(&view, &mut rng).unwrap();
+                if !view.controls.all[index].sets_value() {
+                    continue;
+                }
                 for learner in [&mut tidy, &mut playful] {
                     learner.dispatch(PlayerCommand::UseControl { index, values: values.clone() });
                 }
             }
-            playful.type_line(LAST_FAULTS[pick(LAST_FAULTS.len())]);
+            playful.type_line(pick(&mut rng, &LAST_FAULTS));
             assert_ne!(tidy.player.world().digest(), playful.player.world().digest());
             assert_eq!(
                 tested_world(&tidy),

@@ -8,10 +8,10 @@ use std::{env, fs};
 
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::controls::{Control, ControlKind};
+use windtunnel_lesson::controls::Control;
 use windtunnel_lesson::third_party::{Audience, Review};
 use windtunnel_model::controls::ControlsView;
-use windtunnel_player::unseen_captions;
+use windtunnel_player::{RandomUse, unseen_captions};
 use windtunnel_testing::{in_repository, read_content, seeds, sweep_size};
 
 use super::instruction::{controls_of, follow, undo_settings};
@@ -44,22 +44,9 @@ fn pick<'a, T>(rng: &mut Rng, items: &'a [T]) -> &'a T {
 
 /// Returns the action that uses a random one of the controls that are shown; none if all are used up.
 fn random_press(view: &ControlsView, rng: &mut Rng) -> Option<String> {
-    let shown = view.shown().map(|(_, control)| control);
-    let usable: Vec<_> = shown.filter(|it| !matches!(it.kind, ControlKind::Show(_))).collect();
-    if usable.is_empty() {
-        return None;
-    }
-    let control = *pick(rng, &usable);
-    let mut values = String::new();
-    for other in &usable {
-        // A slider without commands holds a value for those of the others, unless it chooses what is shown.
-        let is_argument = other.actions.is_empty() && !view.choices.contains_key(&other.name);
-        if let ControlKind::Slider(steps) = &other.kind
-            && (other.line == control.line || is_argument)
-        {
-            values += &format!(" {}={}", other.name, pick(rng, steps.all()).value);
-        }
-    }
+    let RandomUse { index, values } = RandomUse::pick(view, rng)?;
+    let control = &view.controls.all[index];
+    let values: String = values.iter().map(|(name, value)| format!(" {name}={value}")).collect();
     let action = if control.actions.is_empty() {
         format!("choose{values}")
     } else if values.is_empty() {

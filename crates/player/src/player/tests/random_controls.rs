@@ -3,12 +3,12 @@
 use windtunnel_captions::StoryRole;
 use windtunnel_engine::kernel::{EventId, EventKind, Rng};
 use windtunnel_engine::{client, world};
-use windtunnel_lesson::condition::Context;
-use windtunnel_lesson::controls::{Control, ControlKind, ControlState, Controls, Values};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
 use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_query::apps::last_call::CallAnswer;
 
 use super::*;
+use crate::RandomUse;
 
 /// The label of the button that ends all faults, in a playground whose faults are buttons.
 const REPAIR_BUTTON: &str = "Restart and reconnect";
@@ -71,20 +71,6 @@ impl Visitor {
         self.rng.below(count as u64) as usize
     }
 
-    /// Returns a value for a control that has one: often its usual one, or an end of its slider.
-    fn value(&mut self, control: &Control) -> Option<String> {
-        match &control.kind {
-            ControlKind::Field if control.query.is_none() && self.below(2) == 0 => None,
-            ControlKind::Field => Some(TEXTS[self.below(TEXTS.len())].to_owned()),
-            ControlKind::Slider(steps) => {
-                let all = steps.all();
-                let index = [0, all.len() - 1, self.below(all.len())][self.below(3)];
-                Some(all[index].value.clone())
-            }
-            _ => None,
-        }
-    }
-
     fn states(&mut self) -> Vec<ControlState> {
         self.player.view_model().controls.unwrap().states.clone()
     }
@@ -123,33 +109,33 @@ impl Visitor {
         }
     }
 
-    /// Returns a random control that runs a command, by its index, with random values.
+    /// Picks a random control, and fills the fields with hostile texts. Makes the choices among its values,
+    /// and returns the index and the values if the control runs a command.
     pub(super) fn choose_control(&mut self) -> Option<(usize, Values)> {
-        let controls = Arc::clone(&self.controls);
-        let index = self.below(controls.all.len());
-        let control = &controls.all[index];
-        let world = self.player.world();
-        let applies = control.applies_in(world, &Context::now(world));
-        if control.actions.is_empty() || control.kind == ControlKind::File || !applies {
-            return None;
-        }
-        let is_local = |it: &&Control| it.query.is_none() || it.name == control.name;
-        let mut values = Values::new();
-        for other in controls.all.iter().filter(is_local) {
-            values.extend(self.value(other).map(|value| (other.name.clone(), value)));
-        }
-        self.reveal(index, &mut values);
-        Some((index, values))
-    }
-
-    /// Changes the values that would hide a control, and moves the sliders to them.
-    fn reveal(&mut self, index: usize, values: &mut Values) {
-        for choice in self.controls.all[index].required_choices() {
-            if values.get(&choice.name).is_none_or(|value| !choice.values.contains(value)) {
-                values.insert(choice.name.clone(), choice.values[0].clone());
+        let view = self.player.view_model().controls?;
+        let mut chosen = RandomUse::pick(&view, &mut self.rng)?;
+        for (index, control) in view.shown().filter(|(_, it)| it.kind == ControlKind::Field) {
+            let gets_text =
+                if control.query.is_some() { index == chosen.index } else { self.below(2) == 0 };
+            if gets_text {
+                chosen
+                    .values
+                    .insert(control.name.clone(), TEXTS[self.below(TEXTS.len())].to_owned());
             }
         }
-        for (name, value) in self.controls.choices(values) {
+        for command in chosen.commands(&view) {
+            match command {
+                PlayerCommand::UseControl { index, values } => return Some((index, values)),
+                choice => self.player.dispatch(choice),
+            }
+        }
+        None
+    }
+
+    /// Makes the choices with which a control is shown.
+    fn reveal(&mut self, index: usize) {
+        for choice in self.controls.all[index].required_choices() {
+            let (name, value) = (choice.name.clone(), choice.values[0].clone());
             self.player.dispatch(PlayerCommand::Choose { name, value });
         }
     }
@@ -265,7 +251,7 @@ impl Visitor {
     fn check_recoverable(&mut self) {
         self.player.complete(PlayerCommand::Last);
         for index in 0..self.controls.all.len() {
-            self.reveal(index, &mut Values::new());
+            self.reveal(index);
             if self.states()[index] == ControlState::Switch(true) {
                 self.use_control(index, Values::new());
             }
