@@ -29,7 +29,8 @@ mod work;
 pub use context::{Context, Host, Process};
 pub use digest::{Digest, Fold};
 pub use history::{
-    Branch, BranchId, History, InputReplayer, LoggedInput, Machine, Replay, Replayed,
+    Branch, BranchId, History, InputReplayer, LoggedInput, Machine, RecordedInput, RecordedMoment,
+    Replay, Replayed,
 };
 pub use id::{ConnId, EventId, Port, ProcId, TimerId};
 pub use job::{Job, block_on};

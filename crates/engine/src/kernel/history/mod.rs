@@ -23,7 +23,7 @@ use super::Time;
 
 pub use branch::Branch;
 pub use replay::Replay;
-pub use replayer::{InputReplayer, Replayed};
+pub use replayer::{InputReplayer, RecordedInput, RecordedMoment, Replayed};
 
 /// The length of a period, in intervals between keyframes.
 const PERIOD: u64 = 32;
