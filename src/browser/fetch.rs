@@ -1,17 +1,13 @@
 //! Fetches the site's own files.
 
-use js_sys::{Object, Promise, Reflect};
-use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::JsFuture;
+use std::fmt::Display;
+
+use gloo_net::http::Request;
+use web_sys::RequestCache;
 
 use super::dom::{query, root_attribute};
 
 const OUTDATED: &str = "Windtunnel has been updated. Reload the page to continue.";
-
-#[wasm_bindgen]
-extern "C" {
-    fn fetch(path: &str, options: &Object) -> Promise;
-}
 
 /// Checks that further files of the site would be of this page's version. `src/js/updates.js` finds that out.
 pub(crate) fn check_version() -> Result<(), &'static str> {
@@ -33,26 +29,25 @@ pub(crate) async fn check_host_version() -> Result<(), &'static str> {
     Ok(())
 }
 
-/// Returns the text of a file, without a byte order mark. Fails with a sentence that says why.
+/// Returns the text of a file. Fails with a sentence that says why.
 pub(crate) async fn fetch_text(path: &str) -> Result<String, String> {
     let bytes = fetch_bytes(path).await?;
-    Ok(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned())
+    windtunnel_text::decode(&bytes).map_err(|why| load_error(path, why))
 }
 
 /// Returns the bytes of a file. Fails with a sentence that says why.
 pub(crate) async fn fetch_bytes(path: &str) -> Result<Vec<u8>, String> {
     check_version()?;
-    let load_error = |why: &str| format!("The file {path} cannot be loaded: {why}.");
+    let connection_error = |_| load_error(path, "the connection failed");
     // The browser's cache may hold the file of an earlier version.
-    let options = Object::new();
-    let _ = Reflect::set(&options, &"cache".into(), &"no-cache".into());
-    let response = JsFuture::from(fetch(path, &options)).await;
-    let response = response.map_err(|_| load_error("the connection failed"))?;
-    let response: web_sys::Response = response.dyn_into().map_err(|_| load_error("no answer"))?;
+    let request = Request::get(path).cache(RequestCache::NoCache);
+    let response = request.send().await.map_err(connection_error)?;
     if !response.ok() {
-        return Err(load_error(&format!("the host returned {}", response.status())));
+        return Err(load_error(path, format!("the host returned {}", response.status())));
     }
-    let body = response.array_buffer().map_err(|_| load_error("it has no content"))?;
-    let body = JsFuture::from(body).await.map_err(|_| load_error("the connection failed"))?;
-    Ok(js_sys::Uint8Array::new(&body).to_vec())
+    response.binary().await.map_err(connection_error)
+}
+
+fn load_error(path: &str, why: impl Display) -> String {
+    format!("The file {path} cannot be loaded: {why}.")
 }

@@ -38,6 +38,13 @@ pub(crate) fn take_dropped_files(event: &web_sys::DragEvent) -> Vec<web_sys::Fil
     (0..list.length()).filter_map(|index| list.get(index)).collect()
 }
 
+/// Reads a text file whose size has been checked. The error is a clause.
+pub(crate) async fn read_text(file: &web_sys::File) -> Result<String, String> {
+    let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| "it cannot be read")?;
+    let bytes = js_sys::Uint8Array::new(&buffer).to_vec();
+    windtunnel_text::decode(&bytes).map_err(|why| why.to_string())
+}
+
 /// Reads a file. `on_progress` gets the number of bytes read so far; if it returns false, reading stops
 /// and the result is `None`. The error is a sentence: the file is too large, or cannot be read.
 pub(crate) async fn read_file(

@@ -1,9 +1,12 @@
-//! The browser's storage, for work that must not be lost silently: a write reports failure.
+//! The browser's storage, for work that must not be lost silently: a write reports failure. The signals of
+//! `use_storage` write later, so the caller would not learn of it.
 //!
 //! The host of a frame can ask for its state, and can move it. So a frame has keys of its own for each host,
 //! and never sees what the user has made elsewhere.
 
-use leptos::prelude::window;
+use codee::string::JsonSerdeCodec;
+use codee::{Decoder, Encoder};
+use leptos_use_storage::StorageType;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use web_sys::Storage;
@@ -33,7 +36,7 @@ pub(crate) enum Area {
 impl Area {
     /// Returns the value under a key. Returns `None` if it is missing or cannot be parsed.
     pub(crate) fn read<T: DeserializeOwned>(self, key: &str) -> Option<T> {
-        serde_json::from_str(&self.read_text(key)?).ok()
+        JsonSerdeCodec::decode(&self.read_text(key)?).ok()
     }
 
     /// Returns the text under a key, without parsing it.
@@ -43,7 +46,7 @@ impl Area {
 
     /// Stores a value as JSON. If that fails, the old value stays.
     pub(crate) fn write(self, key: &str, value: &impl Serialize) -> Result<(), SaveError> {
-        let json = serde_json::to_string(value).map_err(|_| SaveError::Storage)?;
+        let json = JsonSerdeCodec::encode(value).map_err(|_| SaveError::Storage)?;
         let storage = self.storage().ok_or(SaveError::Storage)?;
         storage.set_item(&scoped_key(key), &json).map_err(|_| SaveError::Storage)
     }
@@ -70,9 +73,9 @@ impl Area {
 
     fn storage(self) -> Option<Storage> {
         let storage = match self {
-            Self::Tab => window().session_storage(),
-            Self::Browser => window().local_storage(),
+            Self::Tab => StorageType::Session,
+            Self::Browser => StorageType::Local,
         };
-        storage.ok().flatten()
+        storage.into_storage().ok().flatten()
     }
 }

@@ -41,6 +41,20 @@ export function besideImage(element, ending) {
 }
 
 /**
+ * Returns the text of a file. Unlike `Response.text`, a FileReader follows the byte order mark of UTF-16.
+ * @param {Blob} file
+ * @returns {Promise<string>}
+ */
+function decode(file) {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsText(file, "utf-8");
+  });
+}
+
+/**
  * Returns the text of a lesson on the host's site, or throws what its author should do.
  * @param {string} src
  */
@@ -60,7 +74,8 @@ export async function fetchLesson(src) {
       `The server returned ${response.status}. Check the path of the file, or of its image.${rename}`,
     );
   }
-  const text = await response.text();
+  const text = await decode(await response.blob());
+  if (text.includes("\ufffd")) throw error("It is not UTF-8 text. Save it with the encoding UTF-8.");
   if (/^\s*---/.test(text)) return text;
   if (/^\s*</.test(text)) throw error(`It is a web page, not Markdown.${rename}`);
   throw error("It has no front matter (---). If you use Jekyll, begin the file with an empty line.");

@@ -3,6 +3,7 @@
 use std::io;
 use std::rc::Rc;
 
+use httparse::Status;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -20,6 +21,8 @@ use super::serve::Bridge;
 
 /// The maximum size of a request line and its headers, in bytes.
 const MAX_HEAD: usize = 16 << 10;
+/// The maximum number of headers of a request.
+const MAX_HEADERS: usize = 100;
 /// One second, in nanoseconds.
 const SECOND: u64 = 1_000_000_000;
 const TEXT: &str = "text/plain; charset=utf-8";
@@ -33,6 +36,15 @@ pub(crate) struct Monitor {
     pub(crate) http_port: u16,
     pub(crate) store_dir: String,
     pub(crate) start: Time,
+}
+
+/// The parts of a request that decide its answer.
+struct Request {
+    path: String,
+    /// True if it is meant for this machine. One without a `Host` comes from no browser.
+    is_allowed: bool,
+    /// True if the client sends no further request on this connection.
+    wants_close: bool,
 }
 
 struct Response {
@@ -63,26 +75,15 @@ impl Monitor {
     }
 
     async fn respond(&self, mut stream: TcpStream) -> io::Result<()> {
-        let mut head = Vec::new();
+        let mut received = Vec::new();
         loop {
-            let end = loop {
-                if let Some(at) = head.windows(4).position(|four| four == b"\r\n\r\n") {
-                    break at + 4;
-                }
-                if head.len() > MAX_HEAD || stream.read_buf(&mut head).await? == 0 {
-                    return Ok(());
-                }
+            let Some(request) = self.next_request(&mut stream, &mut received).await? else {
+                return Ok(());
             };
-            let request = String::from_utf8_lossy(&head[..end]).into_owned();
-            head.drain(..end);
-            let path = request.split(' ').nth(1).unwrap_or("/");
-            let is_allowed = self.allows_host(&request);
             // The body of a refused request could pose as the next request.
-            let is_last_request = !is_allowed
-                || request.to_ascii_lowercase().contains("connection: close")
-                || request.lines().next().is_some_and(|line| line.ends_with("HTTP/1.0"));
-            let Response { status, content_type, body } = if is_allowed {
-                self.page(path)
+            let is_last_request = !request.is_allowed || request.wants_close;
+            let Response { status, content_type, body } = if request.is_allowed {
+                self.page(&request.path)
             } else {
                 let body = "the Host must be localhost, an IP address or the configured host\n";
                 Response::new("403 Forbidden", TEXT, body)
@@ -101,12 +102,35 @@ impl Monitor {
         }
     }
 
-    /// Returns whether a request is meant for this machine. One without a `Host` comes from no browser.
-    fn allows_host(&self, request: &str) -> bool {
-        let mut headers = request.lines().filter_map(|line| line.split_once(':'));
-        headers.all(|(name, value)| {
-            !name.eq_ignore_ascii_case("host") || is_own_host(value.trim(), &self.http_host)
-        })
+    /// Takes the next request out of `received`, which it fills from the stream. Returns `None` if the
+    /// connection ends first, or the request is too large.
+    async fn next_request(
+        &self,
+        stream: &mut TcpStream,
+        received: &mut Vec<u8>,
+    ) -> io::Result<Option<Request>> {
+        loop {
+            let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
+            let mut parsed = httparse::Request::new(&mut headers);
+            if let Status::Complete(length) = parsed.parse(received).map_err(io::Error::other)? {
+                let values = |name: &'static str| {
+                    let named =
+                        parsed.headers.iter().filter(move |it| it.name.eq_ignore_ascii_case(name));
+                    named.map(|header| String::from_utf8_lossy(header.value))
+                };
+                let request = Request {
+                    path: parsed.path.unwrap_or("/").to_owned(),
+                    is_allowed: values("host").all(|host| is_own_host(&host, &self.http_host)),
+                    wants_close: parsed.version == Some(0)
+                        || values("connection").any(|it| it.to_ascii_lowercase().contains("close")),
+                };
+                received.drain(..length);
+                return Ok(Some(request));
+            }
+            if received.len() > MAX_HEAD || stream.read_buf(received).await? == 0 {
+                return Ok(None);
+            }
+        }
     }
 
     fn page(&self, path: &str) -> Response {

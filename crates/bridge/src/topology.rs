@@ -83,7 +83,8 @@ pub(crate) fn cluster(
 /// # Errors
 /// Fails if the file cannot be read or is invalid.
 pub(crate) fn read(path: &Path, seed: u64) -> Result<(Topology, Vec<Port>)> {
-    let document: Document = serde_json::from_str(&std::fs::read_to_string(path)?)?;
+    let document: Document =
+        serde_json::from_str(&windtunnel_text::decode(&std::fs::read(path)?)?)?;
     let mut topology = Topology { seed, clusters: Vec::new(), ..Topology::single("none", &[]) };
     let mut ports = Vec::new();
     for ClusterEntry { name, domain, max_store, servers } in document.clusters {

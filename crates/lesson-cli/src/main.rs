@@ -70,9 +70,9 @@ fn main() -> Result<ExitCode> {
 }
 
 fn read_lesson(file: &str) -> Result<Arc<Lesson>> {
-    let text = fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
-    // The file of a figure from *Publish* begins with a byte order mark.
-    Ok(Arc::new(Lesson::parse(file, text.trim_start_matches('\u{feff}'))?))
+    let text = fs::read(file).and_then(|bytes| windtunnel_text::decode(&bytes));
+    let text = text.with_context(|| format!("cannot read {file}"))?;
+    Ok(Arc::new(Lesson::parse(file, &text)?))
 }
 
 /// Plays a lesson and prints a report.

@@ -25,7 +25,7 @@ impl OwnFigure<'_> {
     pub fn block(&self) -> String {
         let longest_run = self.text.split(|it| it != '`').map(str::len).max().unwrap_or(0);
         let fence = "`".repeat(MIN_FENCE.max(longest_run + 1));
-        let text = self.text.trim_start_matches('\u{feff}').trim_end();
+        let text = self.text.trim_end();
         self.element(&format!("\n\n{fence}text\n{text}\n{fence}\n\n"))
     }
 

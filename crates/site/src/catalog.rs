@@ -52,8 +52,7 @@ impl Catalog {
 
     /// Reads the Markdown of a chapter or of the tour.
     pub(crate) fn article(&self, name: &str) -> Result<String> {
-        let path = format!("chapters/{name}.md");
-        fs::read_to_string(self.folder.join(&path)).with_context(|| format!("cannot read {path}"))
+        read(&self.folder.join(format!("chapters/{name}.md")))
     }
 
     /// Reads a lesson or a talk.
@@ -76,6 +75,11 @@ fn read_figures(folder: &Path) -> Result<Vec<Arc<Lesson>>> {
 }
 
 fn text(folder: &Path, file: &str) -> Result<String> {
-    let path = index::path(file);
-    fs::read_to_string(folder.join(&path)).with_context(|| format!("cannot read {path}"))
+    read(&folder.join(index::path(file)))
+}
+
+/// Reads a text file.
+pub(crate) fn read(path: &Path) -> Result<String> {
+    let text = fs::read(path).and_then(|bytes| windtunnel_text::decode(&bytes));
+    text.with_context(|| format!("cannot read {}", path.display()))
 }

@@ -24,13 +24,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use clap::Parser;
 use windtunnel_lesson::{course, page};
 use windtunnel_player::{Player, figure_image};
 use windtunnel_shapes::svg::{self, ColorScheme, Painter};
 
-use catalog::Catalog;
+use catalog::{Catalog, read};
 use document::Page;
 
 /// Writes the start page, and a page for each chapter, figure, playground, lesson, talk and guide.
@@ -122,8 +122,4 @@ fn pages(catalog: &Catalog, is_draft: bool) -> Result<Vec<Page>> {
 fn style_sheets(folder: &Path, html: &str) -> Result<String> {
     let names = html.split('"').filter(|value| value.ends_with(".css"));
     names.map(|name| read(&folder.join(name))).collect()
-}
-
-fn read(path: &Path) -> Result<String> {
-    fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }

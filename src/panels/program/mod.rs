@@ -114,8 +114,10 @@ async fn take_file(player: PlayerHandle, drafts: Drafts, file: &web_sys::File) -
     };
     let name = file.name.clone();
     if is_source_file(&name) && file.size <= MAX_SOURCE_BYTES {
-        let code = String::from_utf8_lossy(&file.bytes.unwrap_or_default()).replace("\r\n", "\n");
-        set_code(drafts, code, true);
+        match windtunnel_text::decode(&file.bytes.unwrap_or_default()) {
+            Ok(code) => set_code(drafts, code.replace("\r\n", "\n"), true),
+            Err(why) => return format!("{name} was not opened: {why}."),
+        }
         return format!("{name} is in the editor.");
     }
     player.add_file(Arc::new(file));

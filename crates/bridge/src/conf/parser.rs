@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Error, Result};
+use windtunnel_text::decode;
 
 use super::{ConfEntry, ConfValue, Location, parse_size};
 
@@ -22,8 +23,9 @@ pub(super) fn read_file(
     scopes: &mut Vec<Vec<ConfEntry>>,
     include_depth: usize,
 ) -> Result<Vec<ConfEntry>> {
-    let text =
-        fs::read_to_string(path).with_context(|| format!("{} cannot be read", path.display()))?;
+    let text = fs::read(path)
+        .and_then(|bytes| decode(&bytes))
+        .with_context(|| format!("{} cannot be read", path.display()))?;
     let mut parser = Parser {
         text: &text,
         at: 0,

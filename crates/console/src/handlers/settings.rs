@@ -94,10 +94,13 @@ pub(super) fn from_file<T: DeserializeOwned>(
         run.hint("Drop the file on the console first.");
         return Err(stop);
     };
-    let whole = serde_json::from_slice::<Value>(content).ok();
-    let inner = whole.as_ref().and_then(|info| info.get("config")).map(Value::to_string);
-    let config = go_json::from_slice(inner.as_ref().map_or(&content[..], String::as_bytes));
-    config.map(Some).map_err(|why| {
+    let parse = || -> Result<T, String> {
+        let text = windtunnel_text::decode(content).map_err(|why| why.to_string())?;
+        let whole = serde_json::from_str::<Value>(&text).ok();
+        let inner = whole.as_ref().and_then(|info| info.get("config")).map(Value::to_string);
+        go_json::from_slice(inner.unwrap_or(text).as_bytes()).map_err(|why| why.to_string())
+    };
+    parse().map(Some).map_err(|why| {
         let stop = run.fail(format!("invalid configuration in {path}: {why}"));
         // The console keeps the file, so the same line would not ask for it again.
         run.hint("Drop a corrected file on the console, or give --config a new name to paste one.");

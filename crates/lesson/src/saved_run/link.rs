@@ -38,7 +38,7 @@ pub fn decode(fragment: &str) -> Result<(String, usize), String> {
         }
     })?;
     let step = step.parse::<usize>().map_or(0, |step| step.saturating_sub(1));
-    Ok((String::from_utf8(text).map_err(|_| damaged())?, step))
+    Ok((windtunnel_text::decode(&text).map_err(|_| damaged())?, step))
 }
 
 #[cfg(test)]

@@ -23,7 +23,7 @@ pub fn trial_job(verdict: &ReviewVerdict, text: &str) -> Option<Job<TrialState>>
     if !verdict.lesson.as_ref().ok()?.is_playground || verdict.errors().next().is_some() {
         return None;
     }
-    let text = text.trim_start_matches('\u{feff}').to_owned();
+    let text = text.to_owned();
     Some(Job::new(Meter::default(), async move |meter| {
         // The verdict's lesson has only the calls of its setup, without their lines.
         let Ok(playground) = Lesson::parse("draft.md", &text) else {

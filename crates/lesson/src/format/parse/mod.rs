@@ -38,11 +38,17 @@ impl Lesson {
     /// That the text or a line is too long, or else the first error of the front matter, and of each
     /// paragraph and block.
     pub fn parse(file: &str, text: &str) -> Result<Self, LessonError> {
-        read(file, text).map_err(|mut errors| {
+        read(file, without_mark(text)).map_err(|mut errors| {
             errors.truncate(MAX_ERRORS);
             LessonError { file: file.to_owned(), errors }
         })
     }
+}
+
+/// Returns a text without a leading U+FEFF. Decoding removes that from a file, but saved work and a host's
+/// message hold texts that others have decoded.
+pub(crate) fn without_mark(text: &str) -> &str {
+    text.trim_start_matches('\u{feff}')
 }
 
 fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
