@@ -8,7 +8,6 @@ use anyhow::{Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::server::Server;
-use crate::test_count::TestCount;
 use crate::tools;
 use crate::util::{TEST_PROFILE, build_binary, executable, root};
 
@@ -20,10 +19,10 @@ const ATTEMPTS: usize = 3;
 pub(crate) fn python(sh: &Shell) -> Result<()> {
     let servers = servers(sh)?;
     let [_, bridge] = &servers;
-    test_on_both("options", &servers, |program| {
+    compare_servers("options", &servers, |program| {
         Ok(python_script(sh, "server_options.py")?.arg(program).read()?)
     })?;
-    test_on_both("nats-py", &servers, |program| {
+    compare_servers("nats-py", &servers, |program| {
         run_client(python_script(sh, "api_tour.py")?, program)
     })?;
     python_script(sh, "interop.py")?.arg(bridge).run()?;
@@ -34,12 +33,14 @@ pub(crate) fn python(sh: &Shell) -> Result<()> {
 /// Runs async-nats on both servers.
 pub(crate) fn rust(sh: &Shell) -> Result<()> {
     let client = build_rust_client(sh, "api-tour", "dev")?;
-    test_on_both("async-nats", &servers(sh)?, |program| run_client(cmd!(sh, "{client}"), program))
+    compare_servers("async-nats", &servers(sh)?, |program| {
+        run_client(cmd!(sh, "{client}"), program)
+    })
 }
 
 /// Runs nats.js on both servers.
 pub(crate) fn node(sh: &Shell) -> Result<()> {
-    test_on_both("nats.js", &servers(sh)?, |program| {
+    compare_servers("nats.js", &servers(sh)?, |program| {
         run_client(cmd!(sh, "node tests/clients/node/api-tour.mjs"), program)
     })
 }
@@ -72,17 +73,6 @@ pub(crate) fn run_client(client: Cmd<'_>, server_program: &Path) -> Result<Strin
 /// Returns the paths of the real server and the bridge.
 fn servers(sh: &Shell) -> Result<[PathBuf; 2]> {
     Ok([tools::nats_server(sh)?, build_binary(sh, "bridge", TEST_PROFILE)?])
-}
-
-/// Compares a program on both servers, and reports that as one test.
-fn test_on_both(
-    what: &str,
-    servers: &[PathBuf; 2],
-    run: impl Fn(&Path) -> Result<String>,
-) -> Result<()> {
-    let result = compare_servers(what, servers, run);
-    println!("{}", if result.is_ok() { TestCount::passed(1) } else { TestCount::failed(1) });
-    result
 }
 
 /// Runs a program on both servers and compares the output. On a busy machine, the real server is sometimes

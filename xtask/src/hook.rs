@@ -1,9 +1,11 @@
 //! Trunk's hook: the steps that make a site of the files that Trunk has staged.
 
+use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use serde_json::json;
 use xshell::{Shell, cmd};
 
 use crate::page::{COMPLETE_SITE, read_module};
@@ -164,12 +166,13 @@ fn list_package_files(sh: &Shell, folder: &Path) -> Result<()> {
 
 /// Writes the sizes of the files, as `crates/scorm/src/sizes.rs` reads them.
 fn list_file_sizes(sh: &Shell, folder: &Path) -> Result<()> {
-    let mut entries = Vec::new();
+    let mut bytes = BTreeMap::new();
     for path in all_files(sh, folder)? {
-        entries.push(format!("{path:?}:{}", folder.join(&path).metadata()?.len()));
+        let size = folder.join(&path).metadata()?.len();
+        bytes.insert(path, size);
     }
-    let json = format!(r#"{{"is_release":{},"bytes":{{{}}}}}"#, is_release(sh), entries.join(","));
-    Ok(sh.write_file(folder.join("file-sizes.json"), json)?)
+    let sizes = json!({ "is_release": is_release(sh), "bytes": bytes });
+    Ok(sh.write_file(folder.join("file-sizes.json"), sizes.to_string())?)
 }
 
 /// Lists the files of a copy of the site. The service worker comes later, because it has the list's hash.

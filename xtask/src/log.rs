@@ -1,5 +1,5 @@
 //! The output of a long command. It goes to a file, so that the output of parallel steps is not mixed up, and
-//! so that its tests can be counted while it runs.
+//! so that its progress can be shown while it runs.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-use crate::test_count::{self, TestCount};
 use crate::util::root;
 
 const FOLDER: &str = "target/steps";
@@ -41,7 +40,7 @@ impl Log {
         // Not a pipe: it would stay open for as long as a server lives that a failed test has left behind.
         let file = File::create(self.path())?;
         command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file);
-        // Colour codes would hide the summaries from the count.
+        // Colour codes would clutter the file, and hide empty runs from `without_empty_runs`.
         let mut child = command.env_remove("FORCE_COLOR").spawn()?;
         let start = Instant::now();
         let mut next_progress = PROGRESS_INTERVAL;
@@ -74,9 +73,9 @@ impl Log {
         without_empty_runs(&String::from_utf8_lossy(&bytes))
     }
 
-    /// Returns the count of the tests in the output, or `None` if it has none.
-    pub(crate) fn count(&self) -> Option<TestCount> {
-        test_count::reported(&self.text())
+    /// Returns whether Cargo has run a test.
+    pub(crate) fn has_run_a_test(&self) -> bool {
+        self.text().contains("test result: ")
     }
 
     fn path(&self) -> PathBuf {
@@ -84,14 +83,10 @@ impl Log {
     }
 }
 
-/// Returns a line with the time that a command has taken, its count so far and its latest output.
+/// Returns a line with the time that a command has taken, and its latest output.
 fn progress(name: &str, elapsed: Duration, output: &str) -> String {
     let mut line = format!("... {name}: {} s", elapsed.as_secs());
-    if let Some(count) = test_count::so_far(output) {
-        line += &format!(", {count} so far");
-    }
-    let has_words = |line: &&str| !line.is_empty() && !test_count::is_row_of_dots(line);
-    if let Some(latest) = output.lines().map(str::trim).rfind(has_words) {
+    if let Some(latest) = output.lines().map(str::trim).rfind(|line| !line.is_empty()) {
         line += " | ";
         line.extend(latest.chars().take(QUOTED_CHARS));
     }
@@ -130,16 +125,13 @@ mod tests {
     }
 
     #[test]
-    fn progress_has_the_latest_words_and_a_count_if_there_are_tests() {
+    fn progress_has_the_latest_output() {
         let line = |output: &str| progress("native", Duration::from_secs(30), output);
         assert_eq!(line(""), "... native: 30 s");
         assert_eq!(
             line("   Compiling itoa v1.0.19\n"),
             "... native: 30 s | Compiling itoa v1.0.19"
         );
-        assert_eq!(
-            line(&format!("{RUN}\nrunning 34 tests\n..i.")),
-            "... native: 30 s, 5 passed, 0 failed so far | running 34 tests"
-        );
+        assert_eq!(line(&format!("{RUN}\nrunning 34 tests\n..i.")), "... native: 30 s | ..i.");
     }
 }

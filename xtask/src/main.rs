@@ -15,7 +15,6 @@ mod samples;
 mod search;
 mod server;
 mod steps;
-mod test_count;
 mod tools;
 mod util;
 

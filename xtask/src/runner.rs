@@ -15,7 +15,6 @@ use crate::log::{Echo, Log};
 use crate::requirements::{self, Requirement};
 use crate::search;
 use crate::steps::{BUILD_PAGE, Lane, TestStep};
-use crate::test_count::TestCount;
 
 /// The result of a step.
 #[derive(Debug, PartialEq)]
@@ -32,20 +31,15 @@ impl StepResult {
         matches!(self, Self::Failed(_) | Self::NotRun(_))
     }
 
-    fn has_run(&self) -> bool {
-        matches!(self, Self::Passed(_) | Self::Failed(_))
-    }
-
-    /// Returns the line of the summary for the step with this name and this count of tests.
-    fn summary(&self, name: &str, count: Option<TestCount>) -> String {
+    /// Returns the line of the summary for the step with this name.
+    fn summary(&self, name: &str) -> String {
         let (result, details) = match self {
             Self::Passed(time) => ("ok", format!("{} s", time.as_secs())),
             Self::Failed(why) => ("FAILED", why.clone()),
             Self::NotRun(why) => ("NOT RUN", why.clone()),
             Self::NotAvailable(why) => ("skipped", format!("not available: {why}")),
         };
-        let count = count.map(|count| count.to_string()).unwrap_or_default();
-        format!("{result:<8} {name:<20} {count:>22}   {details}")
+        format!("{result:<8} {name:<20} {details}")
     }
 }
 
@@ -81,9 +75,7 @@ pub(crate) fn run(sh: &Shell, steps: &[&'static TestStep], is_full: bool) -> Res
     }
     println!();
     for (step, outcome) in &outcomes {
-        // The log of a step that has not run is that of an earlier run.
-        let count = if outcome.has_run() { Log::new(step.name).count() } else { None };
-        println!("{}", outcome.summary(step.name, count));
+        println!("{}", outcome.summary(step.name));
     }
     check_outcomes(&outcomes)
 }
@@ -218,20 +210,10 @@ mod tests {
         for os in ["macos", "windows"] {
             let outcomes = run_on(os, Requirement::WebKit, &["page", "webkit"], "webkit");
             let (step, outcome) = &outcomes[1];
-            assert!(outcome.summary(step.name, None).contains("not available"));
+            assert!(outcome.summary(step.name).contains("not available"));
             assert!(check_outcomes(&outcomes).is_ok());
             assert_eq!(required(&[step], os), []);
         }
-    }
-
-    #[test]
-    fn the_summary_has_a_count_only_for_a_step_with_tests() {
-        let words = |count| {
-            let line = StepResult::Passed(Duration::from_secs(9)).summary("step", count);
-            line.split_whitespace().collect::<Vec<_>>().join(" ")
-        };
-        assert_eq!(words(Some(TestCount::passed(18))), "ok step 18 passed, 0 failed 9 s");
-        assert_eq!(words(None), "ok step 9 s");
     }
 
     #[test]

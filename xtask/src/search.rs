@@ -234,7 +234,7 @@ fn run_tests(sh: &Shell, target: &str, selection: &[&str], options: &SearchArgs)
     let status = log.record(Command::from(command), Echo::On)?;
     ensure!(status.success(), "the search {name} has failed: {status}");
     // Otherwise a search whose test was renamed would find nothing, and pass.
-    ensure!(log.count().is_some(), "no test has run for `{target} {}`", selection.join(" "));
+    ensure!(log.has_run_a_test(), "no test has run for `{target} {}`", selection.join(" "));
     Ok(())
 }
 
