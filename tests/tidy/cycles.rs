@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{ENGINE, File, LAYERS, paths_after};
+use super::paths::{NamedPath, paths_in};
+use super::{ENGINE, File, LAYERS};
 
 /// The modules directly below a layer, each with those of them that it imports.
 type Imports = BTreeMap<String, BTreeSet<String>>;
@@ -62,13 +63,14 @@ fn in_cycles(imports: &Imports) -> BTreeSet<String> {
 /// Returns the imports of each module in a layer, without its tests.
 fn imports(files: &[File], folder: &str) -> Imports {
     let in_crate = folder.split_terminator('/').skip_while(|part| *part != "src").skip(1);
-    let layer: Vec<String> = in_crate.map(str::to_owned).collect();
+    let layer: Vec<&str> = std::iter::once("crate").chain(in_crate).collect();
     let sources = files.iter().filter_map(|file| Some((file.path.strip_prefix(folder)?, file)));
-    let sources: Vec<(Vec<&str>, &str)> = sources
+    let sources: Vec<(Vec<&str>, Vec<NamedPath>)> = sources
         .filter(|(path, _)| path.ends_with(".rs") && !path.contains("test"))
         .map(|(path, file)| {
             let path = path.trim_end_matches(".rs").trim_end_matches("/mod");
-            (path.split('/').collect(), without_tests(&file.text))
+            let named = paths_in(file).into_iter().filter(|named| !named.is_in_tests);
+            (path.split('/').collect(), named.collect())
         })
         .collect();
     let is_root = |path: &[&str]| matches!(path, ["mod" | "lib" | "main"]);
@@ -77,23 +79,18 @@ fn imports(files: &[File], folder: &str) -> Imports {
         modules.map(|(path, _)| (path[0].to_owned(), BTreeSet::new())).collect();
     // An item that the layer itself re-exports belongs to its original module.
     let mut re_exports = BTreeMap::new();
-    for (_, text) in sources.iter().filter(|(path, _)| is_root(path)) {
-        for (_, path) in paths_after("use ", text) {
-            if let [module, .., name] = path.as_slice() {
+    for (_, paths) in sources.iter().filter(|(path, _)| is_root(path)) {
+        for path in paths.iter().filter(|path| path.is_import) {
+            if let [module, .., name] = path.segments.as_slice() {
                 re_exports.insert(name.clone(), module.clone());
             }
         }
     }
-    for (module, text) in sources.iter().filter(|(path, _)| !is_root(path)) {
-        let from_crate = paths_after("crate::", text).into_iter();
-        let from_crate = from_crate
-            .filter_map(|(_, path)| path.strip_prefix(layer.as_slice())?.first().cloned());
-        let super_prefix = "super::".repeat(module.len());
-        let from_layer =
-            paths_after(&super_prefix, text).into_iter().map(|(_, path)| path[0].clone());
-        for name in from_crate.chain(from_layer) {
-            let target =
-                if imports.contains_key(&name) { Some(&name) } else { re_exports.get(&name) };
+    for (module, paths) in sources.iter().filter(|(path, _)| !is_root(path)) {
+        let supers = vec!["super"; module.len()];
+        for path in paths {
+            let Some([name, ..]) = path.after(&layer).or(path.after(&supers)) else { continue };
+            let target = if imports.contains_key(name) { Some(name) } else { re_exports.get(name) };
             if let Some(target) =
                 target.filter(|target| **target != module[0] && imports.contains_key(*target))
             {
@@ -103,11 +100,6 @@ fn imports(files: &[File], folder: &str) -> Imports {
         }
     }
     imports
-}
-
-/// Returns a file's text up to its tests.
-fn without_tests(text: &str) -> &str {
-    text.find("#[cfg(test)]\nmod tests {").map_or(text, |end| &text[..end])
 }
 
 #[test]

@@ -6,10 +6,13 @@
 #![allow(clippy::expect_used, reason = "what goes wrong here is to stop the test")]
 
 mod cycles;
+mod paths;
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
+
+use paths::paths_in;
 
 /// The folder of the engine's code. Between crates, Cargo keeps the order of the layers.
 const ENGINE: &str = "crates/engine/src/";
@@ -76,7 +79,8 @@ fn layers_hold(file: &File) -> Vec<String> {
         return vec![file.finding(1, &format!("{layer} is no layer"))];
     };
     let mut findings = Vec::new();
-    for (line, path) in paths_after("crate::", &file.text) {
+    for named in paths_in(file) {
+        let (line, Some(path)) = (named.line, named.after(&["crate"])) else { continue };
         let used = LAYERS.iter().position(|name| *name == path[0]);
         if used.is_some_and(|used| used > own) {
             findings
@@ -88,52 +92,6 @@ fn layers_hold(file: &File) -> Vec<String> {
         }
     }
     findings
-}
-
-/// Returns every path after this beginning, such as `crate::`, with its line. Grouped imports are split.
-fn paths_after(prefix: &str, text: &str) -> Vec<(usize, Vec<String>)> {
-    let without_comment = |line: &str| {
-        if line.trim_start().starts_with("//") { String::new() } else { line.to_string() }
-    };
-    let code = text.split('\n').map(without_comment).collect::<Vec<_>>().join("\n");
-    let mut paths = Vec::new();
-    for (at, _) in code.match_indices(prefix) {
-        if code[..at].ends_with(|before: char| before.is_alphanumeric() || "_:".contains(before)) {
-            continue;
-        }
-        let line = code[..at].matches('\n').count() + 1;
-        let mut tree = Vec::new();
-        read_tree(&code[at + prefix.len()..], &[], &mut tree);
-        paths.extend(tree.into_iter().map(|path| (line, path)));
-    }
-    paths
-}
-
-/// Reads one use tree (`a::b`, `a::{b, c::d}`) and appends its paths. Returns the rest of the text.
-fn read_tree<'a>(text: &'a str, before: &[String], paths: &mut Vec<Vec<String>>) -> &'a str {
-    let text = text.trim_start();
-    if let Some(mut rest) = text.strip_prefix('{') {
-        loop {
-            rest = rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
-            if rest.is_empty() || rest.starts_with('}') {
-                return rest.get(1..).unwrap_or_default();
-            }
-            let after = read_tree(rest, before, paths);
-            // Anything else (`as name`) is skipped up to the next item.
-            let end = after.find([',', '}']).unwrap_or(after.len());
-            rest = &after[end..];
-        }
-    }
-    let end = text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
-    let mut path = before.to_vec();
-    path.push(if end == 0 { "*".to_string() } else { text[..end].to_string() });
-    match text[end..].strip_prefix("::") {
-        Some(rest) => read_tree(rest, &path, paths),
-        None => {
-            paths.push(path);
-            &text[end..]
-        }
-    }
 }
 
 /// Checks that every file of code begins with the reason why it exists.
@@ -372,24 +330,6 @@ fn nats_may_know_four_names_of_the_kernel() {
     assert_eq!(found("use crate::kernel::{Rng, Sim, Time};"), 1);
     assert_eq!(found("use crate::kernel::*;"), 1);
     assert_eq!(found("use crate::kernel;"), 1);
-}
-
-#[test]
-fn use_trees_are_taken_apart() {
-    let paths = |text| {
-        paths_after("crate::", text)
-            .into_iter()
-            .map(|(_, path)| path.join("::"))
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(
-        paths("use crate::a::{b, c::{d, e as f}, g};"),
-        ["a::b", "a::c::d", "a::c::e", "a::g"]
-    );
-    assert_eq!(
-        paths("pub(crate) use crate::{a, b::*};\nlet x = crate::c::d(1);"),
-        ["a", "b::*", "c::d"]
-    );
 }
 
 #[test]
