@@ -2,10 +2,12 @@
 // an embed are tested natively.
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { coursePage, folderWith, fragment, frameOf, learn, start, TEMPLATE } from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, visit } from "./support/page.mjs";
+import { downloadInto } from "./support/scorm.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
 const editor = (page) => page.getByRole("textbox", { name: "Your lesson, in Markdown" });
@@ -74,6 +76,34 @@ test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, 
     await button(page, "Restore").click();
     await expect(editor(page)).toHaveValue(wrong);
   });
+});
+
+test("a draft keeps its kind and its tick, whatever happens to the others", async ({ page }) => {
+  const newDraft = async (template, title) => {
+    await page.getByLabel("Start from").selectOption({ label: template });
+    await button(page, "New draft").click();
+    await expect(editor(page)).toHaveValue(/^title: My /m);
+    await editor(page).fill((await editor(page).inputValue()).replace(/^title: .*/m, `title: ${title}`));
+  };
+  await visit(page, "?write");
+  await newDraft("A new lesson", "Alpha");
+  await newDraft("A new lesson", "Beta");
+  await newDraft("A new playground", "Gamma");
+  await page.reload();
+  await started(page);
+  await expect(heading(page, "Write a playground")).toBeVisible();
+
+  await page.getByRole("tab", { name: "Publish" }).click();
+  await page.getByText("Lessons included").click();
+  await page.getByRole("checkbox", { name: "Alpha" }).check();
+  await page.getByLabel("Earlier drafts").selectOption({ index: 1 });
+  await button(page, "Restore").click();
+  await expect(page.getByRole("checkbox", { name: "Alpha (your draft)" })).toBeChecked();
+  await expect(page.getByRole("checkbox", { name: "Beta" })).not.toBeChecked();
+  const folder = folderWith({});
+  await downloadInto(page, folder);
+  const manifest = readFileSync(join(folder, "imsmanifest.xml"), "utf8");
+  expect(manifest.match(/Alpha|Beta|Gamma/g)).toEqual(["Gamma", "Alpha"]);
 });
 
 test("the file and the HTML from Publish give a page with a tick", { tag: "@main" }, async ({

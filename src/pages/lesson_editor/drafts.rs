@@ -1,23 +1,25 @@
 //! The drafts in the browser's storage, and the ways in which a whole text gets in and out: a copy, or a
 //! file that is chosen, dropped, pasted or downloaded.
 
+use js_sys::Math;
 use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
-use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::check_size;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::link;
-use windtunnel_player::lesson_editor::{self, Drafts, OpenDraft};
+use windtunnel_player::lesson_editor::{self, Draft, DraftId, TabDrafts};
 
 use super::start_from::start_from;
 use crate::browser::dom::confirm;
 use crate::browser::download;
-use crate::browser::read_file::{take_chosen_file, take_dropped_files};
+use crate::browser::read_file::{read_text, take_chosen_file, take_dropped_files};
 use crate::browser::storage::Area;
 use crate::browser::url_options::{UrlOptions, replace_address};
 use crate::state::content::{DRAFTS_KEY, stored_drafts};
+use crate::widgets::embed_preview::AS_FIGURE;
+use crate::widgets::toggles::Checkbox;
 use crate::widgets::translation::phrase;
 
 const INVITATION: &str = "Change this text, or paste or drop a Markdown file.";
@@ -28,34 +30,46 @@ pub(in crate::pages) struct DraftStore {
     /// The text in the editor.
     pub(super) text: Memo<String>,
     /// True if the author wants a playground shown as a figure.
-    pub(super) wants_figure: RwSignal<bool>,
+    pub(super) wants_figure: Memo<bool>,
     /// True if the text is a playground, and is wanted as a figure.
     pub(super) is_figure: Memo<bool>,
     /// The other drafts, the latest first.
-    earlier: Memo<Vec<String>>,
-    open: RwSignal<OpenDraft>,
-    stored: RwSignal<Drafts>,
+    earlier: Memo<Vec<Draft>>,
+    drafts: RwSignal<TabDrafts>,
     /// The sentence that says what was opened last, or why it was not.
     note: RwSignal<String>,
 }
 
 impl DraftStore {
     pub(in crate::pages) fn new() -> Self {
-        let stored = RwSignal::new(stored_drafts());
-        let _ = use_event_listener(window(), ev::storage, move |_| stored.set(stored_drafts()));
-        let open = RwSignal::new(OpenDraft::latest(&stored.read_untracked()));
-        let text = Memo::new(move |_| open.read().text().to_owned());
-        let earlier =
-            Memo::new(move |_| open.with(|open| open.apply_to(stored.get()).except(open.text())));
-        let wants_figure = RwSignal::new(true);
+        let seed = (Math::random() * js_sys::Number::MAX_SAFE_INTEGER) as u64;
+        let drafts = RwSignal::new(TabDrafts::new(stored_drafts(), seed));
+        let _ = use_event_listener(window(), ev::storage, move |_| {
+            drafts.update(|drafts| drafts.merge(stored_drafts()));
+        });
+        let text = Memo::new(move |_| drafts.read().open().text.clone());
+        let earlier = Memo::new(move |_| drafts.read().earlier());
+        let wants_figure = Memo::new(move |_| drafts.read().open().wants_figure);
         let is_figure =
             Memo::new(move |_| wants_figure.get() && playground::is_playground(&text.read()));
-        Self { text, wants_figure, is_figure, earlier, open, stored, note: RwSignal::default() }
+        Self { text, wants_figure, is_figure, earlier, drafts, note: RwSignal::default() }
     }
 
-    /// Returns the text in the editor, and the earlier ones.
-    pub(in crate::pages) fn all(self) -> Vec<String> {
-        std::iter::once(self.text.get()).chain(self.earlier.get()).collect()
+    /// Returns the ID of the draft in the editor.
+    pub(super) fn open_id(self) -> DraftId {
+        self.drafts.read().open().id
+    }
+
+    /// Returns the draft in the editor, and then the earlier ones.
+    pub(super) fn all(self) -> Vec<Draft> {
+        let open = self.drafts.read().open().clone();
+        std::iter::once(open).chain(self.earlier.get()).collect()
+    }
+
+    /// Draws the checkbox that turns a playground into a figure.
+    pub(super) fn figure_checkbox(self) -> AnyView {
+        let on_change = move |is_checked| self.change(|drafts| drafts.set_wants_figure(is_checked));
+        view! { <Checkbox checked=self.wants_figure on_change>{AS_FIGURE}</Checkbox> }.into_any()
     }
 
     /// Shows the lesson or the template that the address names. It becomes a draft when the author edits it.
@@ -70,8 +84,7 @@ impl DraftStore {
                 _ => return,
             },
         };
-        self.wants_figure.set(text != playground::TEMPLATE);
-        self.open.set(OpenDraft::linked(&text));
+        self.drafts.update(|drafts| drafts.open_linked(&text));
         let has_others = !self.earlier.read_untracked().is_empty();
         let others = if has_others { " Your own work is under “Earlier drafts”." } else { "" };
         self.note.set(format!("Opened {what}. It becomes your draft when you change it.{others}"));
@@ -80,7 +93,7 @@ impl DraftStore {
     /// Lets the browser ask before the page is left with a text that is not saved.
     pub(super) fn guard_unsaved(self) {
         let _ = use_event_listener(window(), ev::beforeunload, move |event| {
-            if self.open.read_untracked().has_unsaved_work() {
+            if self.drafts.read_untracked().has_unsaved_work() {
                 event.prevent_default();
             }
         });
@@ -88,30 +101,35 @@ impl DraftStore {
 
     /// Stores what the author has typed.
     pub(super) fn edit(self, text: &str) {
-        self.change(|open| open.edit(text));
+        self.change(|drafts| drafts.edit(text));
         self.leave_link();
     }
 
-    /// Puts another text into the editor, and says so.
+    /// Opens a text as a new draft of the same kind as the one before, and says so.
     fn replace(self, text: &str, what: &str) {
-        let before = self.text.get_untracked();
-        self.change(|open| open.open(text));
+        let wants_figure = self.wants_figure.get_untracked();
+        self.switch(what, |drafts| drafts.create(text, wants_figure));
+    }
+
+    /// Makes a change that puts another draft into the editor, and says so.
+    fn switch(self, what: &str, change: impl FnOnce(&mut TabDrafts)) {
+        let before = untrack(|| self.open_id());
+        self.change(change);
         self.leave_link();
-        let is_kept = self.earlier.read_untracked().contains(&before);
+        let is_kept = self.earlier.read_untracked().iter().any(|draft| draft.id == before);
         let kept = if is_kept { " Your previous text is under “Earlier drafts”." } else { "" };
         self.note.set(format!("Opened {what}.{kept}"));
     }
 
     /// Makes a change, and stores it on top of what other tabs have stored.
-    fn change(self, change: impl FnOnce(&mut OpenDraft)) {
-        let mut open = self.open.get_untracked();
-        change(&mut open);
-        let drafts = open.apply_to(stored_drafts());
-        if Area::Browser.write(DRAFTS_KEY, &drafts).is_ok() {
-            open.mark_stored();
-            self.stored.set(drafts);
-        }
-        self.open.set(open);
+    fn change(self, change: impl FnOnce(&mut TabDrafts)) {
+        self.drafts.update(|drafts| {
+            drafts.merge(stored_drafts());
+            change(drafts);
+            if Area::Browser.write(DRAFTS_KEY, &drafts.to_store()).is_ok() {
+                drafts.mark_stored();
+            }
+        });
     }
 
     /// Removes a lesson or template from the address, so that a reload shows the author's version.
@@ -129,8 +147,10 @@ impl DraftStore {
     fn open_copy(self, copy: Result<String, String>) {
         match copy {
             Ok(text) => {
-                self.wants_figure.set(text == playground::FIGURE_TEMPLATE);
-                self.replace(&text, &format!("a copy of “{}”", lesson_editor::title(&text)))
+                let what = format!("a copy of “{}”", lesson_editor::title(&text));
+                self.switch(&what, |drafts| {
+                    drafts.create(&text, text == playground::FIGURE_TEMPLATE)
+                });
             }
             Err(why) => self.note.set(format!("Nothing was copied. {why}")),
         }
@@ -142,10 +162,10 @@ impl DraftStore {
             return self.note.set(format!("{name} was not opened: {why}."));
         }
         spawn_local(async move {
-            let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-            match text.filter(|text| !text.contains('\0')) {
-                Some(text) => self.replace(&text, &name),
-                None => self.note.set(format!("{name} was not opened: it is not a text file.")),
+            match read_text(&file).await {
+                Ok(text) if !text.contains('\0') => self.replace(&text, &name),
+                Ok(_) => self.note.set(format!("{name} was not opened: it is not a text file.")),
+                Err(why) => self.note.set(format!("{name} was not opened: {why}.")),
             }
         });
     }
@@ -194,31 +214,36 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
         }
     };
     let earlier = store.earlier;
-    let is_unsaved = Memo::new(move |_| store.open.read().has_unsaved_work());
-    let chosen = RwSignal::new(0_usize);
+    let is_unsaved = Memo::new(move |_| store.drafts.read().has_unsaved_work());
+    let picked = RwSignal::new(None::<DraftId>);
+    // Another tab may reorder the list, or delete the draft that was picked.
+    let chosen = Memo::new(move |_| {
+        let (earlier, picked) = (earlier.read(), picked.get());
+        earlier.iter().find(|draft| Some(draft.id) == picked).or(earlier.first()).cloned()
+    });
     // This needs its own button, because in a `<select>` each press of an arrow key fires `change`.
     let bring_back = move |_| {
-        if let Some(text) = earlier.get_untracked().get(chosen.get_untracked()) {
-            store.replace(text, "the earlier draft");
-            chosen.set(0);
-        }
+        let Some(draft) = chosen.get_untracked() else { return };
+        store.switch("the earlier draft", |drafts| drafts.restore(draft.id));
+        picked.set(None);
     };
     let delete = move |_| {
-        let Some(text) = earlier.get_untracked().get(chosen.get_untracked()).cloned() else {
-            return;
-        };
-        if confirm(&format!("Delete the earlier draft “{}”?", lesson_editor::title(&text))) {
-            store.change(|open| open.delete(text));
+        let Some(draft) = chosen.get_untracked() else { return };
+        if confirm(&format!("Delete the earlier draft “{}”?", lesson_editor::title(&draft.text)))
+        {
+            store.change(|drafts| drafts.delete(draft.id));
             store.note.set("Deleted the earlier draft.".to_owned());
-            chosen.set(0);
         }
     };
-    let choose =
-        move |event: web_sys::Event| chosen.set(event_target_value(&event).parse().unwrap_or(0));
+    let choose = move |event: web_sys::Event| {
+        let index: usize = event_target_value(&event).parse().unwrap_or(0);
+        picked.set(earlier.read_untracked().get(index).map(|draft| draft.id));
+    };
     let options = move || {
-        let option = |(index, text): (usize, &String)| {
+        let option = |(index, draft): (usize, &Draft)| {
+            let (id, text) = (draft.id, &draft.text);
             let name = format!("{} ({} lines)", lesson_editor::title(text), text.lines().count());
-            let is_chosen = move || chosen.get() == index;
+            let is_chosen = move || chosen.read().as_ref().is_some_and(|draft| draft.id == id);
             view! { <option value=index.to_string() prop:selected=is_chosen>{name}</option> }
         };
         earlier.read().iter().enumerate().map(option).collect_view()

@@ -27,10 +27,8 @@ use crate::browser::read_file::allow_drop;
 use crate::browser::theme::Theme;
 use crate::state::review::{Interrupted, Reviewer};
 use crate::state::slices::run_job;
-use crate::widgets::embed_preview::AS_FIGURE;
 use crate::widgets::svg::fixed_markup;
 use crate::widgets::tabs::{Tabs, tab_id};
-use crate::widgets::toggles::checkbox;
 use crate::widgets::translation::phrase;
 use drafts::{DraftButtons, DraftStore};
 use editor::{Editor, Findings};
@@ -145,7 +143,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                 <section class="write__beside" aria-label="Preview and help">
                     <Tabs label="Beside the draft" names=TABS selected=tab/>
                     <div class="write__shown" class:write__shown--aside=is_hidden(PREVIEW) role="tabpanel" aria-labelledby=tab_id(PREVIEW)>
-                        {move || is_playground.get().then(|| checkbox(store.wants_figure, AS_FIGURE))}
+                        {move || is_playground.get().then(|| store.figure_checkbox())}
                         {preview}
                     </div>
                     <div class="guide" role="tabpanel" tabindex="0" aria-labelledby=tab_id(FORMAT) hidden=is_hidden(FORMAT)>

@@ -19,7 +19,6 @@ use crate::browser::download;
 use crate::browser::url_options::site_url;
 use crate::state::opener::Opener;
 use crate::widgets::copy_field::CopyField;
-use crate::widgets::embed_preview::AS_FIGURE;
 use crate::widgets::toggles::checkbox;
 
 /// The choices that shape the HTML. They stay while the author looks at another tab.
@@ -54,7 +53,7 @@ pub(super) fn OwnPage(
         <section aria-labelledby="own-page">
             <h2 id="own-page">"In your own page"</h2>
             {form}
-            {move || is_playground.get().then(|| checkbox(store.wants_figure, AS_FIGURE))}
+            {move || is_playground.get().then(|| store.figure_checkbox())}
         </section>
     }
     .into_any()
@@ -153,7 +152,7 @@ async fn figure_files(text: String, verdict: Option<ReviewVerdict>) -> Result<Zi
     let mut opened = opened.map_err(|why| format!("The figure cannot be opened: {why}."))?;
     let stem = lesson_editor::file_stem(lesson_editor::title(&text));
     // The byte order mark keeps Jekyll from removing the front matter.
-    let source = format!("\u{feff}{}", text.trim_start_matches('\u{feff}'));
+    let source = format!("\u{feff}{text}");
     let mut files = BTreeMap::from([(text_file_name(&text), FileContent::Text(source))]);
     for scheme in [ColorScheme::Light, ColorScheme::Dark] {
         let image = figure_image::draw(&mut opened.player, &css, scheme);

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use windtunnel_lesson::TEMPLATE;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Review};
-use windtunnel_player::lesson_editor;
+use windtunnel_player::lesson_editor::{self, Draft, DraftId};
 use windtunnel_scorm::{FILE_LIST, Unit, plan};
 
 use super::drafts::DraftStore;
@@ -20,8 +20,8 @@ use crate::widgets::translation::phrase;
 /// A lesson that can be packed.
 #[derive(Clone, PartialEq)]
 enum Choice {
-    /// The draft with this index; 0 is the one in the editor.
-    Draft(usize),
+    /// One of the author's drafts.
+    Draft(DraftId),
     /// The published lesson with this file.
     BuiltIn(String),
 }
@@ -32,18 +32,41 @@ pub(in crate::pages) fn PackageForm(
     /// True if the text in the editor is chosen at first, and the list is folded.
     is_for_draft: bool,
 ) -> impl IntoView {
-    let chosen = RwSignal::new(Vec::from_iter(is_for_draft.then_some(Choice::Draft(0))));
+    // None until the author changes a tick.
+    let ticked = RwSignal::new(None::<Vec<Choice>>);
+    let chosen = Memo::new(move |_| {
+        let Some(mut choices) = ticked.get() else {
+            return Vec::from_iter(is_for_draft.then(|| Choice::Draft(store.open_id())));
+        };
+        let drafts = store.all();
+        choices.retain(|choice| match choice {
+            Choice::Draft(id) => drafts.iter().any(|draft| draft.id == *id),
+            Choice::BuiltIn(_) => true,
+        });
+        choices
+    });
+    let choice_checkbox = move |choice: Choice, title: String| {
+        let choice = StoredValue::new(choice);
+        let checked = Signal::derive(move || chosen.read().contains(&choice.get_value()));
+        let on_change = move |is_checked: bool| {
+            let mut choices = chosen.get_untracked();
+            choices.retain(|other| *other != choice.get_value());
+            choices.extend(is_checked.then(|| choice.get_value()));
+            ticked.set(Some(choices));
+        };
+        view! { <Checkbox checked on_change>{phrase(title)}</Checkbox> }.into_any()
+    };
     let title = RwSignal::new(String::new());
     let list = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
     let draft_choices = move || {
         let drafts = store.all().into_iter().enumerate();
-        let row = |(n, text): (usize, String)| {
+        let row = |(n, draft): (usize, Draft)| {
             let whose = if n == 0 { "your draft" } else { "an earlier draft" };
-            let title = format!("{} ({whose})", lesson_editor::title(&text));
-            choice_checkbox(chosen, Choice::Draft(n), title)
+            let title = format!("{} ({whose})", lesson_editor::title(&draft.text));
+            choice_checkbox(Choice::Draft(draft.id), title)
         };
-        drafts.filter(|(_, text)| is_for_draft || text != TEMPLATE).map(row).collect_view()
+        drafts.filter(|(_, draft)| is_for_draft || draft.text != TEMPLATE).map(row).collect_view()
     };
     let built_in_choices = move || match list.get() {
         None => "Loading…".into_any(),
@@ -51,13 +74,13 @@ pub(in crate::pages) fn PackageForm(
         Some(Ok(lessons)) => lessons
             .into_iter()
             .chain(challenges.get().and_then(Result::ok).unwrap_or_default())
-            .map(|it| choice_checkbox(chosen, Choice::BuiltIn(it.file), it.title))
+            .map(|it| choice_checkbox(Choice::BuiltIn(it.file), it.title))
             .collect_view()
             .into_any(),
     };
     let playgrounds = playground::ALL.map(|it| {
         let title = format!("{} (playground)", it.title());
-        choice_checkbox(chosen, Choice::BuiltIn(it.file.to_owned()), title)
+        choice_checkbox(Choice::BuiltIn(it.file.to_owned()), title)
     });
     // Typing changes the size too little to review the drafts again.
     let contents =
@@ -86,27 +109,20 @@ pub(in crate::pages) fn PackageForm(
 /// The title of a course of several lessons that was given none.
 const UNTITLED: &str = "NATS JetStream";
 
-fn choice_checkbox(chosen: RwSignal<Vec<Choice>>, this_choice: Choice, title: String) -> AnyView {
-    let is_chosen = chosen.read_untracked().contains(&this_choice);
-    let on_change = move |is_checked: bool| {
-        let mut choices = chosen.write();
-        choices.retain(|other| *other != this_choice);
-        choices.extend(is_checked.then(|| this_choice.clone()));
-    };
-    view! { <Checkbox checked=is_chosen on_change>{phrase(title)}</Checkbox> }.into_any()
-}
-
 /// Returns the contents of a package, or a sentence that says what is wrong.
 async fn plan_package(
     title: String,
     chosen: Vec<Choice>,
-    drafts: Vec<String>,
+    drafts: Vec<Draft>,
 ) -> Result<Zip, String> {
     let mut units = Vec::new();
     for choice in chosen {
         units.push(match choice {
             Choice::BuiltIn(file) => Unit { lesson: catalog::lesson(&file).await?, markdown: None },
-            Choice::Draft(n) => review_draft(drafts.get(n).ok_or("That draft is gone.")?).await?,
+            Choice::Draft(id) => {
+                let draft = drafts.iter().find(|draft| draft.id == id);
+                review_draft(&draft.ok_or("That draft is gone.")?.text).await?
+            }
         });
     }
     let title = match (&units[..], title.trim()) {

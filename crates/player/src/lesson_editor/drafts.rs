@@ -8,139 +8,214 @@ use windtunnel_lesson::playground;
 /// The bytes that an edit can always remove without leaving an earlier draft.
 const MAX_SMALL_EDIT_BYTES: usize = 100;
 
-/// The author's drafts, as the browser stores them.
+/// The identity of a draft, which stays while its text and its place in the list change.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DraftId(u64);
+
+/// A lesson, playground or figure that the author is writing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Drafts {
-    /// The text that was edited or opened last.
-    text: String,
-    /// The other texts, the latest first.
-    earlier: Vec<String>,
+pub struct Draft {
+    /// Its identity.
+    pub id: DraftId,
+    /// Its Markdown.
+    pub text: String,
+    /// True if a playground is shown as a figure. The text does not say so: both have the same format.
+    pub wants_figure: bool,
 }
 
-impl Default for Drafts {
-    fn default() -> Self {
-        Self { text: TEMPLATE.to_owned(), earlier: Vec::new() }
+impl Draft {
+    /// Creates a draft of a text whose kind is not known. Of all playgrounds, only the template is no figure.
+    fn of_unknown_kind(id: DraftId, text: String) -> Self {
+        Self { id, wants_figure: text != playground::TEMPLATE, text }
     }
+
+    /// Returns whether the text is worth keeping: it is neither empty nor an unchanged template.
+    fn is_work(&self) -> bool {
+        let templates = [TEMPLATE, playground::TEMPLATE, playground::FIGURE_TEMPLATE];
+        !self.text.trim().is_empty() && !templates.contains(&self.text.as_str())
+    }
+}
+
+/// The author's drafts, as the browser stores them.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drafts {
+    /// The draft that was edited or opened last comes first.
+    all: Vec<Draft>,
+}
+
+/// The drafts as version 2.1 stored them, without IDs and kinds.
+#[derive(Deserialize)]
+struct PlainTexts {
+    text: String,
+    earlier: Vec<String>,
 }
 
 impl Drafts {
     /// Reads the stored list. A damaged one becomes an earlier draft, so that saving does not overwrite it.
     pub fn from_json(json: &str) -> Self {
-        serde_json::from_str(json).unwrap_or_else(|_| {
+        if let Ok(drafts) = serde_json::from_str(json) {
+            return drafts;
+        }
+        let PlainTexts { text, earlier } = serde_json::from_str(json).unwrap_or_else(|_| {
             let unescape = |part: &str| part.replace(r"\n", "\n").replace(r#"\""#, "\"");
             let texts = json.split(r"\\").map(unescape).collect::<Vec<_>>().join(r"\");
             let recovered = format!("title: Recovered from damaged storage\n\n{texts}");
-            Self { earlier: vec![recovered], ..Self::default() }
-        })
-    }
-
-    /// Returns the drafts that differ from a text, the latest first.
-    pub fn except(&self, text: &str) -> Vec<String> {
-        let all = std::iter::once(&self.text).chain(&self.earlier);
-        all.filter(|draft| *draft != text && is_work(draft)).cloned().collect()
+            PlainTexts { text: TEMPLATE.to_owned(), earlier: vec![recovered] }
+        });
+        // Every tab must arrive at the same IDs.
+        let texts = (0..).map(DraftId).zip(std::iter::once(text).chain(earlier));
+        Self { all: texts.map(|(id, text)| Draft::of_unknown_kind(id, text)).collect() }
     }
 
     /// Returns whether one of the drafts has this text.
     pub fn contains(&self, text: &str) -> bool {
-        self.text == text || self.earlier.iter().any(|earlier| earlier == text)
+        self.all.iter().any(|draft| draft.text == text)
     }
 
-    /// Makes a text the latest draft.
-    fn push(&mut self, text: &str) {
-        self.earlier = self.except(text);
-        text.clone_into(&mut self.text);
+    fn text_of(&self, id: DraftId) -> Option<&str> {
+        self.all.iter().find(|draft| draft.id == id).map(|draft| draft.text.as_str())
     }
 
-    fn remove(&mut self, text: &str) {
-        self.earlier.retain(|earlier| earlier != text);
-        if self.text == text {
-            TEMPLATE.clone_into(&mut self.text);
-        }
+    /// Adds or replaces a draft, and makes it the latest.
+    fn put_first(&mut self, draft: Draft) {
+        self.all.retain(|other| other.id != draft.id && other.is_work());
+        self.all.insert(0, draft);
     }
 }
 
-/// Returns whether a text is worth keeping.
-fn is_work(text: &str) -> bool {
-    let templates = [TEMPLATE, playground::TEMPLATE, playground::FIGURE_TEMPLATE];
-    !text.trim().is_empty() && !templates.contains(&text)
-}
-
-/// The text in one tab's editor, and the changes of the list that the tab has yet to store.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct OpenDraft {
-    text: String,
-    /// True if the text has come with the address, and the author has not edited it.
+/// The drafts as one tab sees them: the one in its editor, and the changes that the tab has yet to store.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TabDrafts {
+    open: Draft,
+    /// True if the open draft has come with the address, and the author has not edited it.
     is_linked: bool,
-    /// The texts to add to the list, the latest last.
-    added: Vec<String>,
-    /// The texts to remove from it.
-    removed: Vec<String>,
+    /// The list in the browser, when this tab last read or wrote it.
+    stored: Drafts,
+    /// The drafts that are new or changed since then.
+    unsaved: Drafts,
+    /// The drafts that were deleted since then.
+    deleted: Vec<DraftId>,
+    last_id: DraftId,
 }
 
-impl OpenDraft {
-    /// Opens the latest draft.
-    pub fn latest(drafts: &Drafts) -> Self {
-        Self { text: drafts.text.clone(), ..Self::default() }
+impl TabDrafts {
+    /// Opens the latest draft, or else the template. New IDs count up from `seed`, which must be random so
+    /// that two tabs do not use the same ones.
+    pub fn new(stored: Drafts, seed: u64) -> Self {
+        let last_id = DraftId(seed);
+        let template = || Draft::of_unknown_kind(last_id, TEMPLATE.to_owned());
+        let open = stored.all.first().cloned().unwrap_or_else(template);
+        let unsaved = Drafts::default();
+        Self { open, is_linked: false, stored, unsaved, deleted: Vec::new(), last_id }
+    }
+
+    /// Returns the draft in the editor.
+    pub const fn open(&self) -> &Draft {
+        &self.open
+    }
+
+    /// Returns the other drafts, the latest first.
+    pub fn earlier(&self) -> Vec<Draft> {
+        let mut drafts = self.to_store().all;
+        drafts.retain(|draft| draft.id != self.open.id && draft.is_work());
+        drafts
     }
 
     /// Opens a text from the address. Anyone can send the author there, so it changes no list.
-    pub fn linked(text: &str) -> Self {
-        Self { text: normalize(text), is_linked: true, ..Self::default() }
+    pub fn open_linked(&mut self, text: &str) {
+        self.open = Draft::of_unknown_kind(self.new_id(), normalize(text));
+        self.is_linked = true;
     }
 
-    /// Returns the text in the editor.
-    pub fn text(&self) -> &str {
-        &self.text
+    /// Opens a text as a new draft, and keeps the one before.
+    pub fn create(&mut self, text: &str, wants_figure: bool) {
+        let id = self.new_id();
+        self.set_open(Draft { id, text: normalize(text), wants_figure });
     }
 
-    /// Puts another text into the editor, and keeps the one before.
-    pub fn open(&mut self, text: &str) {
-        self.text = normalize(text);
-        self.is_linked = false;
-        self.added.push(self.text.clone());
+    /// Opens an earlier draft, if it still exists.
+    pub fn restore(&mut self, id: DraftId) {
+        if let Some(draft) = self.earlier().into_iter().find(|draft| draft.id == id) {
+            self.set_open(draft);
+        }
     }
 
     /// Replaces the open text by its next version. An edit that removes most of a text may be a slip,
-    /// so that text stays as an earlier draft.
+    /// so a copy of that text stays as an earlier draft.
     pub fn edit(&mut self, text: &str) {
-        let may_be_slip =
-            removed_bytes(&self.text, text) > MAX_SMALL_EDIT_BYTES.max(self.text.len() / 2);
-        if !self.is_linked && !may_be_slip {
-            if self.added.last() == Some(&self.text) {
-                self.added.pop();
-            } else {
-                self.removed.push(self.text.clone());
-            }
+        let old = &self.open.text;
+        let may_be_slip = removed_bytes(old, text) > MAX_SMALL_EDIT_BYTES.max(old.len() / 2);
+        if may_be_slip && !self.is_linked {
+            let id = self.new_id();
+            self.unsaved.put_first(Draft { id, ..self.open.clone() });
         }
-        self.open(text);
+        self.set_open(Draft { text: normalize(text), ..self.open });
     }
 
-    /// Deletes another draft.
-    pub fn delete(&mut self, text: String) {
-        self.added.retain(|added| *added != text);
-        self.removed.push(text);
+    /// Chooses whether the open playground is shown as a figure.
+    pub fn set_wants_figure(&mut self, wants_figure: bool) {
+        self.open.wants_figure = wants_figure;
+        if !self.is_linked {
+            self.unsaved.put_first(self.open.clone());
+        }
+    }
+
+    /// Deletes an earlier draft.
+    pub fn delete(&mut self, id: DraftId) {
+        self.unsaved.all.retain(|draft| draft.id != id);
+        self.deleted.push(id);
+    }
+
+    /// Takes over the list that the browser has now. If another tab has edited a draft that is open or
+    /// unsaved here, this tab's version gets a new ID, so that both are kept.
+    pub fn merge(&mut self, stored: Drafts) {
+        let own: Vec<_> = self.unsaved.all.iter().chain([&self.open]).map(|it| it.id).collect();
+        for id in own {
+            if stored.text_of(id).is_none_or(|text| self.stored.text_of(id) == Some(text)) {
+                continue;
+            }
+            let new_id = self.new_id();
+            for draft in self.unsaved.all.iter_mut().chain([&mut self.open]) {
+                if draft.id == id {
+                    draft.id = new_id;
+                }
+            }
+        }
+        self.stored = stored;
     }
 
     /// Returns the stored list with the changes of this tab.
-    pub fn apply_to(&self, mut drafts: Drafts) -> Drafts {
-        for text in &self.removed {
-            drafts.remove(text);
-        }
-        for text in &self.added {
-            drafts.push(text);
+    pub fn to_store(&self) -> Drafts {
+        let mut drafts = self.stored.clone();
+        drafts.all.retain(|draft| !self.deleted.contains(&draft.id));
+        for draft in self.unsaved.all.iter().rev() {
+            drafts.put_first(draft.clone());
         }
         drafts
     }
 
-    /// Forgets the changes, once they are stored.
+    /// Notes that the browser has accepted the list of [`Self::to_store`].
     pub fn mark_stored(&mut self) {
-        self.added.clear();
-        self.removed.clear();
+        self.stored = self.to_store();
+        self.unsaved = Drafts::default();
+        self.deleted.clear();
     }
 
     /// Returns whether closing the tab would lose a text.
     pub fn has_unsaved_work(&self) -> bool {
-        self.added.iter().any(|text| is_work(text))
+        let is_stored = |draft: &Draft| self.stored.text_of(draft.id) == Some(draft.text.as_str());
+        self.unsaved.all.iter().any(|draft| draft.is_work() && !is_stored(draft))
+    }
+
+    fn set_open(&mut self, draft: Draft) {
+        self.unsaved.put_first(draft.clone());
+        self.open = draft;
+        self.is_linked = false;
+    }
+
+    const fn new_id(&mut self) -> DraftId {
+        self.last_id = DraftId(self.last_id.0.wrapping_add(1));
+        self.last_id
     }
 }
 
@@ -151,82 +226,141 @@ fn removed_bytes(old: &str, new: &str) -> usize {
     old.len().saturating_sub(same_start + same_end)
 }
 
-/// Returns a text as a text area has it: without a byte order mark, and with `\n` for line breaks.
+/// Returns a text as a text area has it: with `\n` for line breaks.
 fn normalize(text: &str) -> String {
-    text.trim_start_matches('\u{feff}').replace("\r\n", "\n")
+    text.replace("\r\n", "\n")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn store(tab: &mut OpenDraft, drafts: &mut Drafts) {
-        *drafts = tab.apply_to(drafts.clone());
+    /// Returns the list that version 2.1 stored for these texts.
+    fn stored(latest: &str, earlier: &[&str]) -> Drafts {
+        Drafts::from_json(&serde_json::json!({ "text": latest, "earlier": earlier }).to_string())
+    }
+
+    fn store(tab: &mut TabDrafts, drafts: &mut Drafts) {
+        tab.merge(drafts.clone());
+        *drafts = Drafts::from_json(&serde_json::to_string(&tab.to_store()).unwrap());
         tab.mark_stored();
+    }
+
+    fn texts(drafts: &[Draft]) -> Vec<&str> {
+        drafts.iter().map(|draft| draft.text.as_str()).collect()
     }
 
     #[test]
     fn no_number_of_other_texts_pushes_a_draft_out() {
         let mut drafts = Drafts::default();
-        let mut tab = OpenDraft::latest(&drafts);
+        let mut tab = TabDrafts::new(drafts.clone(), 100);
+        tab.create(TEMPLATE, false);
         for n in 0..100 {
-            tab.open(&format!("{n}\r\n"));
+            tab.create(&format!("{n}\r\n"), false);
             store(&mut tab, &mut drafts);
         }
-        assert_eq!(drafts.except("").len(), 100, "the template is no work");
-        assert_eq!(drafts.except("")[99], "0\n");
+        assert_eq!(drafts.all.len(), 100, "the template is no work");
+        assert_eq!(drafts.all[99].text, "0\n");
+    }
+
+    #[test]
+    fn editing_a_draft_through_the_text_of_another_keeps_both() {
+        let mut drafts = stored("a word", &["a"]);
+        let mut tab = TabDrafts::new(drafts.clone(), 100);
+        let id = tab.open().id;
+        for text in ["a", "a thing"] {
+            tab.edit(text);
+            store(&mut tab, &mut drafts);
+        }
+        assert_eq!(texts(&drafts.all), ["a thing", "a"]);
+        assert_eq!(tab.open().id, id);
+    }
+
+    #[test]
+    fn deleting_a_draft_keeps_another_with_the_same_text() {
+        let mut drafts = stored("a", &[]);
+        let mut tab = TabDrafts::new(drafts.clone(), 100);
+        tab.create("a", false);
+        tab.delete(tab.earlier()[0].id);
+        store(&mut tab, &mut drafts);
+        assert_eq!(drafts.all, [tab.open().clone()]);
+    }
+
+    #[test]
+    fn each_draft_remembers_its_kind() {
+        let mut drafts = Drafts::default();
+        let mut tab = TabDrafts::new(drafts.clone(), 100);
+        tab.create("figure", true);
+        tab.create(playground::TEMPLATE, false);
+        tab.edit(&format!("{}Mine.", playground::TEMPLATE));
+        store(&mut tab, &mut drafts);
+        let mut reloaded = TabDrafts::new(drafts.clone(), 200);
+        assert!(!reloaded.open().wants_figure);
+        reloaded.restore(reloaded.earlier()[0].id);
+        assert!(reloaded.open().wants_figure);
+        reloaded.set_wants_figure(false);
+        store(&mut reloaded, &mut drafts);
+        assert!(!TabDrafts::new(drafts, 300).open().wants_figure);
+    }
+
+    #[test]
+    fn the_json_of_stored_drafts_stays_the_same() {
+        let json = r#"{"all":[{"id":0,"text":"a","wants_figure":true}]}"#;
+        assert_eq!(serde_json::to_string(&stored("a", &[])).unwrap(), json);
+        assert_eq!(Drafts::from_json(json), stored("a", &[]));
     }
 
     #[test]
     fn the_texts_in_a_damaged_list_outlive_the_next_edit() {
         let mine = "## Mine\nprint(\"a\\n\")";
-        let whole = Drafts { text: "other".to_owned(), earlier: vec![mine.to_owned()] };
-        let json = serde_json::to_string(&whole).unwrap();
-        assert_eq!(Drafts::from_json(&json), whole);
+        let json = serde_json::to_string(&stored("other", &[mine])).unwrap();
         for damaged in [json.replace("]}", ""), json.replace("\"other\"", "7")] {
             let mut drafts = Drafts::from_json(&damaged);
-            let mut tab = OpenDraft::latest(&drafts);
+            let mut tab = TabDrafts::new(drafts.clone(), 100);
             tab.edit("new");
             store(&mut tab, &mut drafts);
-            assert!(drafts.except("new")[0].contains(mine), "{drafts:?}");
+            assert!(tab.earlier()[0].text.contains(mine), "{drafts:?}");
         }
     }
 
     #[test]
     fn a_linked_text_is_stored_only_once_it_is_edited() {
-        let mut drafts = Drafts { text: "mine".to_owned(), earlier: Vec::new() };
-        let mut tab = OpenDraft::linked("theirs");
-        assert_eq!(tab.apply_to(drafts.clone()), drafts);
+        let mut drafts = stored("mine", &[]);
+        let mut tab = TabDrafts::new(drafts.clone(), 100);
+        tab.open_linked("theirs");
+        tab.set_wants_figure(false);
+        assert_eq!(tab.to_store(), drafts);
         for text in ["theirs!", "theirs!!"] {
             tab.edit(text);
             store(&mut tab, &mut drafts);
         }
-        assert_eq!(drafts.except(""), ["theirs!!", "mine"]);
+        assert_eq!(texts(&drafts.all), ["theirs!!", "mine"]);
     }
 
     #[test]
     fn a_text_that_is_typed_over_stays() {
         let mine = "word ".repeat(50);
-        let drafts = Drafts { text: mine.clone(), earlier: Vec::new() };
         for other in ["c".to_owned(), "pasted".repeat(50)] {
-            let mut tab = OpenDraft::latest(&drafts);
+            let mut tab = TabDrafts::new(stored(&mine, &[]), 100);
             tab.edit(&other);
-            assert_eq!(tab.apply_to(drafts.clone()).except(&other), [mine.as_str()]);
+            assert_eq!(texts(&tab.earlier()), [mine.as_str()]);
         }
     }
 
     #[test]
     fn two_tabs_keep_each_others_work_also_after_failed_writes() {
-        let mut drafts = Drafts { text: "a".to_owned(), earlier: Vec::new() };
-        let mut one = OpenDraft::latest(&drafts);
-        let mut other = one.clone();
+        let mut drafts = stored("a", &[]);
+        let [mut one, mut other] = [100, 200].map(|seed| TabDrafts::new(drafts.clone(), seed));
         one.edit("ab");
         one.edit("abc");
-        one.open("new");
+        one.create("new", false);
         assert!(one.has_unsaved_work());
         other.edit("ax");
         store(&mut other, &mut drafts);
         store(&mut one, &mut drafts);
-        assert_eq!(drafts.except(""), ["new", "abc", "ax"]);
+        assert_eq!(texts(&drafts.all), ["new", "abc", "ax"]);
+        other.edit("axy");
+        store(&mut other, &mut drafts);
+        assert_eq!(texts(&drafts.all), ["axy", "new", "abc"]);
     }
 }

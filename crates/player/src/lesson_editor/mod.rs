@@ -8,7 +8,7 @@ use windtunnel_engine::world::Role;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::third_party::ReviewVerdict;
 
-pub use drafts::{Drafts, OpenDraft};
+pub use drafts::{Draft, DraftId, Drafts, TabDrafts};
 pub use trial::{TrialState, trial_job};
 
 /// The number of lines that get a number. No lesson has that many, but a text that is pasted may have.
@@ -43,7 +43,7 @@ pub fn file_stem(title: &str) -> String {
 /// Returns whether a text that is pasted is a complete lesson, and not a part of one.
 pub fn is_complete_lesson(text: &str) -> bool {
     let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
-    text.trim_start_matches('\u{feff}').trim_start().starts_with("---")
+    text.trim_start().starts_with("---")
         && has_line("title:")
         && (has_line("## ") || has_line("```controls"))
 }
