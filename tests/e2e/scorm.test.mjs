@@ -17,7 +17,7 @@ import {
 import { expect, test } from "./support/fixtures.mjs";
 import { button, visit } from "./support/page.mjs";
 import { control, editor, paste } from "./support/program.mjs";
-import { downloadInto, PLATFORM_FILES, pack } from "./support/scorm.mjs";
+import { begin, downloadInto, leave, PLATFORM_FILES, pack } from "./support/scorm.mjs";
 
 test.use({
   viewport: COURSE_WINDOW,
@@ -47,30 +47,6 @@ async function enrol(page) {
     const files = Array.from(xml.querySelectorAll("file"), (file) => file.getAttribute("href"));
     return { title: xml.querySelector("organization > title").textContent, items, files };
   });
-}
-
-/** Begins a session with the learner's record so far. Returns the lesson's frame. */
-async function begin(page, { href, course = "course" }, cmi = {}) {
-  const loaded = page.waitForEvent("framenavigated", (frame) => frame.url().includes("embed=1"));
-  await page.evaluate(
-    ([href, cmi]) => {
-      globalThis.API = new Scorm12API({ logLevel: 4 });
-      API.loadFromJSON({ cmi });
-      API.on("LMSCommit", () => (globalThis.committed = API.renderCMIToJSONObject().cmi));
-      globalThis.committed = undefined;
-      frames.sco.location.replace(href);
-    },
-    [`${course}/${href}`, cmi],
-  );
-  return loaded;
-}
-
-/** Leaves the lesson. Returns the record as it was last committed. */
-async function leave(page) {
-  await expect(page.frame("sco").locator("#notice"), "the runtime refused nothing").toHaveText("");
-  await page.evaluate(() => frames.sco.location.replace("about:blank"));
-  await page.waitForFunction(() => API.isTerminated());
-  return page.evaluate(() => committed);
 }
 
 /** Returns what a platform keeps of a record for the next session. */
@@ -145,6 +121,38 @@ test.describe("a package with two lessons", () => {
     expect([core.score.raw, core.score.min, core.score.max]).toEqual(["67", "0", "100"]);
     expect([core.lesson_location, core.exit]).toEqual(["5", ""]);
     expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
+  });
+
+  test("an answer is saved while its outcome plays, and a refused save is sent again", async ({ page }) => {
+    const [lesson] = (await enrol(page)).items;
+    let frame = await begin(page, lesson, { core: { lesson_location: "2" } });
+    const choices = () => frame.locator(".ask.open .choice");
+    await choices().first().waitFor();
+    const record = () => page.evaluate(() => committed.suspend_data);
+    await expect.poll(record).not.toBe("");
+    const unanswered = await record();
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    await choices().last().click();
+    await expect.poll(record).not.toBe(unanswered);
+    const answered = kept(await leave(page));
+
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    frame = await begin(page, lesson, answered);
+    await expect(frame.locator(".ask")).toBeVisible();
+    await expect(choices()).toHaveCount(0);
+
+    await page.evaluate(() => {
+      globalThis.setValue = API.LMSSetValue;
+      API.LMSSetValue = () => "false";
+    });
+    await button(frame, "Next").click();
+    await choices().or(frame.locator('.way__next[aria-disabled="false"]')).first().waitFor();
+    const notice = page.frame("sco").getByRole("alert");
+    await expect(notice).toContainText("did not save your latest progress");
+    await page.evaluate(() => (API.LMSSetValue = setValue));
+    await button(frame, "Restart this step").click();
+    await expect(notice).toBeHidden();
+    expect((await leave(page)).core.lesson_location).toBe("3");
   });
 
   test("an author's lesson keeps its step when its state no longer fits, and stays completed", {

@@ -16,11 +16,12 @@
 
 const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("lesson"));
 
-/** @param {string} text */
+/** @param {string} text The notice; an empty text hides it. */
 function notify(text) {
   const notice = /** @type {HTMLElement} */ (document.getElementById("notice"));
-  notice.textContent = text;
-  notice.hidden = false;
+  // A screen reader would repeat a text that is set again.
+  if (notice.textContent !== text) notice.textContent = text;
+  notice.hidden = text === "";
 }
 
 // The platform
@@ -75,17 +76,25 @@ const read = (name) => String(api?.LMSGetValue(name) ?? "");
 /** In a preview or a review, the learner's record stays as it is. */
 const isRecorded = !["browse", "review"].includes(read("cmi.core.lesson_mode"));
 
+/** @type {Record<string, string | number>} The values of refused saves, which the next save sends again. */
+let unsaved = {};
+
 /**
  * Saves values at once, because browsers drop the requests of a page that is closing.
  * @param {Record<string, string | number>} values
  */
 function save(values) {
   if (!api || !isRecorded) return;
-  const all = { ...values, "cmi.core.session_time": timespan(performance.now() - began) };
+  const all = { ...unsaved, ...values, "cmi.core.session_time": timespan(performance.now() - began) };
   const results = Object.entries(all).map(([name, value]) => api?.LMSSetValue(name, String(value)));
-  if (![...results, api.LMSCommit("")].every(succeeded)) {
-    notify("The learning platform did not save your progress. Open this lesson from your course again.");
-  }
+  const isSaved = [...results, api.LMSCommit("")].every(succeeded);
+  unsaved = isSaved ? {} : all;
+  notify(
+    isSaved
+      ? ""
+      : "The learning platform did not save your latest progress. It is sent again when you go on. " +
+          "If this message stays, open this lesson from your course again.",
+  );
 }
 
 function finish() {
@@ -174,7 +183,7 @@ const HANDLERS = {
     const correct = questions.correct + tested.solved;
     const of = questions.of + tested.of;
     // A learner who has kept only the step arrives without the answers that earned the score.
-    const earned = Math.min(Number(read("cmi.core.score.raw")) || 0, 100);
+    const earned = Math.min(Number(unsaved["cmi.core.score.raw"] ?? read("cmi.core.score.raw")) || 0, 100);
     const score = {
       "cmi.core.score.min": 0,
       "cmi.core.score.max": 100,

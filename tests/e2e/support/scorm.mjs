@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { expect } from "@playwright/test";
 import { hideServiceWorkers, launch } from "./browser.mjs";
 import { coursePage } from "./course.mjs";
 import { startHost } from "./host.mjs";
@@ -45,4 +46,28 @@ export async function pack(folder, name, lessons, title) {
   } finally {
     await Promise.all([browser.close(), host.stop()]);
   }
+}
+
+/** Begins a session with the learner's record so far. Returns the lesson's frame. */
+export async function begin(page, { href, course = "course" }, cmi = {}) {
+  const loaded = page.waitForEvent("framenavigated", (frame) => frame.url().includes("embed=1"));
+  await page.evaluate(
+    ([href, cmi]) => {
+      globalThis.API = new Scorm12API({ logLevel: 4 });
+      API.loadFromJSON({ cmi });
+      API.on("LMSCommit", () => (globalThis.committed = API.renderCMIToJSONObject().cmi));
+      globalThis.committed = undefined;
+      frames.sco.location.replace(href);
+    },
+    [`${course}/${href}`, cmi],
+  );
+  return loaded;
+}
+
+/** Leaves the lesson. Returns the record as it was last committed. */
+export async function leave(page) {
+  await expect(page.frame("sco").locator("#notice"), "the runtime refused nothing").toHaveText("");
+  await page.evaluate(() => frames.sco.location.replace("about:blank"));
+  await page.waitForFunction(() => API.isTerminated());
+  return page.evaluate(() => committed);
 }

@@ -30,7 +30,7 @@ pub struct Reporter {
     logged: Option<SessionFingerprint>,
     /// The completion that was reported last.
     completed: Option<HostReport>,
-    /// The revision of a playground whose state was reported last.
+    /// The revision whose state was reported last, at rest or not.
     revision: Option<SessionFingerprint>,
     /// True if the effects of an action were under way in that state.
     was_pending: bool,
@@ -64,6 +64,7 @@ impl Reporter {
                 Self::new(player, play, if self.file.is_none() { answers } else { Answers::new() });
         }
         let name = || page::name(&lesson.file).to_owned();
+        let answers_before = self.answers.len();
         let verdicts: BTreeMap<_, _> = play.verdicts().collect();
         for (&question, &correct) in &verdicts {
             if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
@@ -83,8 +84,12 @@ impl Reporter {
         let step = play.chosen_step();
         let is_at_rest = !player.runner().is_showing();
         let has_step_changed = self.step.replace(step) != Some(step);
+        let revision = player.playback().revision();
         if !has_step_changed && !is_at_rest {
-            return Vec::new();
+            // The learner may leave while an outcome is playing, so the state cannot wait for its end.
+            let has_news = self.answers.len() > answers_before
+                || (player.is_showing_step() && self.revision != Some(revision));
+            return if has_news { vec![self.report_state(player, lesson)] } else { Vec::new() };
         }
         let mut reports = std::mem::take(&mut self.unreported);
         if has_step_changed && let Some(shown) = lesson.steps.get(step) {
@@ -92,7 +97,7 @@ impl Reporter {
             let title = shown.title.clone();
             reports.push(HostReport::Step { lesson: name(), step: step + 1, of, title });
         }
-        let logged = is_at_rest.then(|| player.playback().revision());
+        let logged = is_at_rest.then_some(revision);
         if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
             reports.push(self.report_state(player, lesson));
         }
@@ -110,6 +115,7 @@ impl Reporter {
     fn report_state(&mut self, player: &Player, lesson: &Lesson) -> HostReport {
         let state = state::encode_lesson(player, lesson, &self.answers);
         self.lacks_actions = state.lacks_actions;
+        self.revision = Some(player.playback().revision());
         HostReport::State { state: state.text }
     }
 

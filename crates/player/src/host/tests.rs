@@ -165,6 +165,24 @@ fn the_state_that_comes_with_a_step_leads_to_that_step() {
     }
 }
 
+#[test]
+fn an_answer_is_in_the_state_while_its_outcome_is_still_playing() {
+    let mut embed = Embed::for_lesson(&small_lesson());
+    embed.play_to_rest();
+    embed.player.dispatch(PlayerCommand::Lesson(Choose(1, Some(1))));
+    embed.player.finish_work();
+    assert_eq!(embed.poll_reports(), [], "the result is not told before the learner sees it");
+    assert!(embed.player.runner().is_showing());
+
+    let mut later = Embed::for_lesson(&small_lesson());
+    later.set_state(&embed.state).unwrap();
+    assert_eq!(later.player.panel().next, NextStep::Next);
+    for command in [Again, Choose(1, Some(0)), Next] {
+        later.act(command);
+    }
+    assert_eq!(later.act(DoIt), [completed(0, 0)], "the first answer counts");
+}
+
 fn third_party_embed(text: &str) -> Embed {
     Embed::for_lesson(&Review::new(text, Audience::Learner).finish().lesson.unwrap())
 }
