@@ -108,6 +108,12 @@ pub enum UsageError {
         /// An alternative, if there is one.
         instead: &'static str,
     },
+    /// Quotes, dashes or spaces that a word processor has replaced.
+    #[error("the command has typographic quotes, dashes or spaces")]
+    Typographic {
+        /// The line with plain ones.
+        corrected: String,
+    },
     /// A line of Python.
     #[error("this console takes nats CLI commands, not Python")]
     Python,
@@ -198,6 +204,7 @@ impl UsageError {
             Self::NotSimulated { instead, .. } if !instead.is_empty() => {
                 format!("{}.", capitalized(instead))
             }
+            Self::Typographic { corrected } => format!("Use plain ones: `{corrected}`"),
             Self::NoClient { clients, .. } => format!("The clients are {}.", clients.join(", ")),
             Self::Program { clients, .. } => format!(
                 "Change its code in the Program tab, or use one of these clients: {}.",

@@ -39,6 +39,18 @@ pub(super) const FAULT: Command =
         .subs(SUBS)
         .console_only();
 
+/// Returns the fault, with its flags, that buttons and menus call by another word.
+pub fn fault_for_label(word: &str) -> Option<&'static str> {
+    match word {
+        "kill" => Some("crash"),
+        "wipe" => Some("crash --lose-disk"),
+        "freeze" => Some("pause"),
+        "isolate" => Some("partition"),
+        "shutdown" | "shut-down" => Some("stop"),
+        _ => None,
+    }
+}
+
 const FAULT_COUNT: usize = FAULTS.len();
 /// The number of subcommands that are not in the table of faults.
 const OTHER_COUNT: usize = 6;

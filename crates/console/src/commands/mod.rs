@@ -19,6 +19,7 @@ mod server;
 mod stream;
 
 pub(crate) use context::{CREDENTIALS, IGNORED_CONNECTION_FLAGS};
+pub use fault::fault_for_label;
 pub(crate) use not_simulated::{instead_of_command, instead_of_flag};
 pub use region::LEAF_OR_GATEWAY;
 

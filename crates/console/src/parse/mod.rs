@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use super::commands::{
-    ArgumentKind, CREDENTIALS, Command, Flag, IGNORED_CONNECTION_FLAGS, NATS, instead_of_command,
-    instead_of_flag, real,
+    ArgumentKind, CREDENTIALS, Command, Flag, IGNORED_CONNECTION_FLAGS, NATS, fault_for_label,
+    instead_of_command, instead_of_flag, real,
 };
 use super::handlers::{Invocation, Verb};
 use super::suggest::nearest;
@@ -16,6 +16,7 @@ use super::usage::UsageError;
 use windtunnel_samples::shell;
 
 mod python;
+pub(crate) mod typography;
 mod value;
 
 pub(super) use value::check;
@@ -39,7 +40,8 @@ pub enum Parsed {
 /// # Errors
 /// What is wrong with it, as the CLI would say, and what may have been meant.
 pub fn parse(line: &str) -> Result<Parsed, UsageError> {
-    read(line).map_err(|error| match error {
+    let corrected = typography::corrected(line);
+    read(line, corrected.is_some()).map_err(|error| match error {
         // Python is recognised after several kinds of error: `sub = await nc.subscribe(…)` even begins with a
         // command.
         UsageError::OpenQuote
@@ -50,11 +52,17 @@ pub fn parse(line: &str) -> Result<Parsed, UsageError> {
         {
             UsageError::Python
         }
-        _ => error,
+        _ => match corrected {
+            Some(corrected) if read(&corrected, false).err().as_ref() != Some(&error) => {
+                UsageError::Typographic { corrected }
+            }
+            _ => error,
+        },
     })
 }
 
-fn read(line: &str) -> Result<Parsed, UsageError> {
+/// Parses a line. If it `is_typeset`, only free text may have typographic characters.
+fn read(line: &str, is_typeset: bool) -> Result<Parsed, UsageError> {
     let Some(words) = shell::split(line) else {
         return Err(UsageError::OpenQuote);
     };
@@ -68,6 +76,7 @@ fn read(line: &str) -> Result<Parsed, UsageError> {
         args: Vec::new(),
         flags: BTreeMap::new(),
         ignored_flags: Vec::new(),
+        is_typeset,
         help: words.len() == 1 && words[0] == "nats",
     };
     let words = if words[0] == "nats" { &words[1..] } else { words };
@@ -95,6 +104,8 @@ struct Parser {
     args: Vec<String>,
     flags: BTreeMap<&'static str, Vec<String>>,
     ignored_flags: Vec<&'static str>,
+    /// True if the line has typographic characters outside plain quotes.
+    is_typeset: bool,
     /// True if the line asks for help instead of running the command.
     help: bool,
 }
@@ -130,6 +141,20 @@ impl Parser {
         self.path.iter().skip(1).map(|command| command.name).collect()
     }
 
+    /// Checks a value. A name or a subject must not silently get the quotes that were meant to enclose it.
+    fn check(
+        &self,
+        kind: ArgumentKind,
+        value: &str,
+        name: impl Fn() -> String,
+    ) -> Result<(), UsageError> {
+        if self.is_typeset && kind != ArgumentKind::Text && typography::is_typeset(value) {
+            let wanted = "plain quotes, dashes and spaces";
+            return Err(UsageError::BadValue { name: name(), value: value.to_owned(), wanted });
+        }
+        check(kind, value, name)
+    }
+
     /// Parses a word that is no flag: a command or an argument.
     fn parse_word(&mut self, word: &str) -> Result<(), UsageError> {
         let command = self.command();
@@ -146,13 +171,18 @@ impl Parser {
                 }
                 return Err(UsageError::Unexpected { word: word.to_owned(), path: self.path() });
             };
-            check(arg.kind, word, || format!("<{}>", arg.name))?;
+            self.check(arg.kind, word, || format!("<{}>", arg.name))?;
             self.args.push(word.to_owned());
             return Ok(());
         }
         if let Some(sub) = command.sub(word) {
             self.path.push(sub);
             return Ok(());
+        }
+        if self.path() == ["fault"]
+            && let Some(meant) = fault_for_label(word)
+        {
+            return self.parse_words(&meant.split(' ').map(str::to_owned).collect::<Vec<_>>());
         }
         // `nats stream help` is the same as `nats help stream`.
         if word == "help" {
@@ -259,7 +289,7 @@ impl Parser {
         let Some(value) = value.or_else(|| rest.next_if(is_value).map(String::as_str)) else {
             return Err(UsageError::MissingValue { flag: format!("--{}", flag.name) });
         };
-        check(flag.kind, value, || format!("--{}", flag.name)).map_err(|error| {
+        self.check(flag.kind, value, || format!("--{}", flag.name)).map_err(|error| {
             let real = real::flags(&self.path()).find(|real| real.name == flag.name);
             let real_cli_allows = real.is_some_and(|real| real.words().any(|word| word == value));
             if real_cli_allows {
@@ -299,6 +329,13 @@ impl Parser {
         }
         if verb == Verb::Help {
             return self.help_target();
+        }
+        // `app set` also takes a setting as `app add --set` does.
+        if verb == Verb::SetApp
+            && let [app, pair] = &self.args[..]
+            && let Some((setting, value)) = pair.split_once('=')
+        {
+            self.args = vec![app.clone(), setting.to_owned(), value.to_owned()];
         }
         if let Some(arg) = self.command().args.get(self.args.len()).filter(|arg| arg.required) {
             return Err(UsageError::MissingArgument { name: arg.name, path: self.path() });

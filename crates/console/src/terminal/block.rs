@@ -4,9 +4,11 @@
 use std::str::Lines;
 
 use crate::commands::NATS;
+use crate::parse::typography::{is_typographic_quote, split_quoted};
 use windtunnel_samples::shell;
 
 use super::adapt::{is_assignment, is_name, takes_anything, wrapper_length};
+use super::windows;
 
 /// The prompts that tutorials print before a command, besides `> `.
 const PROMPTS: &[&str] = &["$", "%", "❯"];
@@ -92,9 +94,10 @@ pub(super) fn split(block: &str) -> Vec<Command> {
     let mut lines = block.lines();
     let mut commands = Vec::new();
     while let Some(line) = lines.next() {
+        let line = without_backquotes(line);
         let line = match after_prompt(line, has_angle_prompts) {
             Some(line) => line,
-            None if line.starts_with("nats ") => line,
+            None if line.split_once(' ').is_some_and(|(first, _)| windows::is_nats(first)) => line,
             None if has_prompts || line.trim_start().starts_with("```") => continue,
             None => line,
         };
@@ -119,8 +122,17 @@ pub(super) fn split(block: &str) -> Vec<Command> {
     join_compounds(commands)
 }
 
+/// Returns a line without the backquotes that mark it as code in a chat.
+fn without_backquotes(line: &str) -> &str {
+    let inner = line.trim().strip_prefix('`').and_then(|rest| rest.strip_suffix('`'));
+    inner.filter(|inner| !inner.contains('`')).unwrap_or(line)
+}
+
 /// Returns the rest of a line that begins with a prompt, such as `$` or `me@host:~$`.
 fn after_prompt(line: &str, has_angle_prompts: bool) -> Option<&str> {
+    if let Some(rest) = windows::after_prompt(line) {
+        return Some(rest);
+    }
     let (first, rest) = line.trim_start().split_once(char::is_whitespace)?;
     // A shell in a container has a prompt such as `box:~#`, or `~ #` with a space.
     let names_host = first.contains('@') && first.ends_with('$')
@@ -144,6 +156,8 @@ fn tokens<'a>(mut line: &'a str, lines: &mut Lines<'a>) -> Vec<Token> {
     loop {
         let mut chars = line.chars();
         let mut is_continued = false;
+        // After one search in vain, further ones would make a long line slow.
+        let mut may_have_closing_quote = true;
         while let Some(c) = chars.next() {
             match (quote, c) {
                 (None | Some('"'), '\\') if chars.as_str().trim().is_empty() => {
@@ -160,6 +174,28 @@ fn tokens<'a>(mut line: &'a str, lines: &mut Lines<'a>) -> Vec<Token> {
                 (None, '\'' | '"') => {
                     word.push(c);
                     quote = Some(c);
+                }
+                (None, '`' | '^')
+                    if word.is_empty()
+                        && chars.as_str().trim().is_empty()
+                        && windows::continues(c, lines.clone().next()) =>
+                {
+                    is_continued = true;
+                    break;
+                }
+                // The parser offers a correction for typographic quotes, and needs all that is between them.
+                (None, _)
+                    if is_typographic_quote(c)
+                        && may_have_closing_quote
+                        && (word.is_empty() || word.ends_with('=')) =>
+                {
+                    let after = chars.as_str();
+                    let quoted = split_quoted(c, after);
+                    may_have_closing_quote = quoted.is_some();
+                    let rest = quoted.map_or(after, |(_, rest)| rest);
+                    word.push(c);
+                    word.push_str(&after[..after.len() - rest.len()]);
+                    chars = rest.chars();
                 }
                 (None, '#') if word.is_empty() => break,
                 // `&` is part of the redirections `2>&1` and `&>`.
@@ -200,10 +236,31 @@ fn tokens<'a>(mut line: &'a str, lines: &mut Lines<'a>) -> Vec<Token> {
         }
         // Tutorials may show the `> ` with which a shell prompts for a continued line.
         let flags = next.strip_prefix("> ").filter(|rest| rest.trim_start().starts_with('-'));
-        line = if quote.is_none() { flags.unwrap_or(next) } else { next };
+        let rest = flags.or_else(|| windows::after_continuation_prompt(next));
+        line = if quote.is_none() { rest.unwrap_or(next) } else { next };
     }
     end_word(&mut word, &mut tokens);
+    adapt_windows_paths(&mut tokens);
     tokens
+}
+
+/// Rewrites the paths of the CLI and of configuration files. Any other word may be a payload.
+fn adapt_windows_paths(tokens: &mut [Token]) {
+    let mut previous = None;
+    for token in tokens {
+        let Token::Word(word) = token else {
+            previous = None;
+            continue;
+        };
+        match previous {
+            None if windows::is_nats(word) => "nats".clone_into(word),
+            Some("--config" | "cat" | "<") if let Some(path) = windows::with_slashes(word) => {
+                *word = path
+            }
+            _ => {}
+        }
+        previous = Some(word.as_str());
+    }
 }
 
 /// Returns whether a word is a flag without a value, such as `--json` or `-j`.
@@ -374,6 +431,20 @@ mod tests {
                 "req $JS.API.INFO \"$5\"\npub a <b>c</b>",
                 &["req $JS.API.INFO \"$5\"", "pub a <b>c</b>"],
             ),
+            ("PS C:\\My Files> nats.exe s ls\nNo Streams\nPS C:\\>", &["nats s ls"]),
+            ("(venv) C:\\>.\\nats pub a b>c\nNATS.EXE rtt", &["nats pub a b>c", "nats rtt"]),
+            (
+                "& \"C:\\My Tools\\nats.exe\" s add --config .\\a\\s.json",
+                &["nats s add --config ./a/s.json"],
+            ),
+            ("PS> s add S `\r\n>>   --ack ` \r\n--defaults", &["s add S --ack --defaults"]),
+            ("s add S ^\nMore? --ack ^\n  --defaults", &["s add S --ack --defaults"]),
+            (
+                "pub a ^\nnats pub a nats.exe\npub a ^",
+                &["pub a ^", "nats pub a nats.exe", "pub a ^"],
+            ),
+            ("`nats s ls`", &["nats s ls"]),
+            ("pub a “it's #1; b”; pub a “c", &["pub a “it's #1; b”", "pub a “c"]),
             ("until stream a/S messages > 3", &["until stream a/S messages > 3"]),
             ("cat <<'END' > a\npub a 1\nEND\necho 1 | pub a", &["cat", "echo 1", "pub a"]),
         ] {

@@ -8,6 +8,7 @@ mod adapt;
 mod block;
 mod programs;
 mod shell_hints;
+mod windows;
 
 use std::collections::VecDeque;
 use std::sync::Arc;

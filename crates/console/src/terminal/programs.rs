@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::handlers::Verb;
 use crate::line::Line;
-use crate::parse::{Parsed, parse};
+use crate::parse::{Parsed, parse, typography};
 use crate::session::{Session, new_file};
 use windtunnel_engine::client::object::File;
 use windtunnel_samples::shell;
@@ -106,10 +106,22 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
         programs = kept;
     }
     match plan_pipe(command, programs, session) {
-        Plan::Enter(line, _) => Plan::Enter(line, notes),
+        Plan::Enter(line, _) => {
+            notes.extend(typography_note(&line));
+            Plan::Enter(line, notes)
+        }
         Plan::Output(output) if !notes.is_empty() => Plan::Print([print(&output), notes].concat()),
         other => other,
     }
+}
+
+/// Returns the remark for a valid line whose payload has characters that may have been meant as syntax.
+fn typography_note(line: &str) -> Option<Line> {
+    let corrected = typography::corrected(line)?;
+    parse(line).ok()?;
+    Some(Line::hint(format!(
+        "Typographic quotes and dashes count as part of the text. With plain ones: `{corrected}`"
+    )))
 }
 
 /// Returns whether a program only changes how the output before it is shown.

@@ -220,7 +220,7 @@ fn an_unknown_name_lists_the_existing_ones() {
         "there is no cluster called \"mars\"; available: us-east",
     );
     console.assert_refused("fault partition us-east/n1 us-east", "cannot be on two sides");
-    console.assert_refused("fault kill us-east/n1", "expected command but got \"kill\"");
+    console.assert_refused("fault explode us-east/n1", "expected command but got \"explode\"");
 }
 
 #[test]

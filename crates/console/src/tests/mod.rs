@@ -12,6 +12,7 @@ mod limits;
 mod mirrors;
 mod natscli;
 mod object;
+mod pasted;
 mod quoting;
 mod terminal;
 mod trace;

@@ -26,6 +26,11 @@ impl User {
         self.wait(known)
     }
 
+    /// Drops a file on the console.
+    pub(super) fn add_file(&mut self, name: &str, bytes: Vec<u8>) {
+        self.session.add_file(new_file(name, bytes));
+    }
+
     /// Runs the commands, and returns what [`Self::enter`] does, from the entry with this index on.
     fn wait(&mut self, first: usize) -> String {
         let Self { world, session, terminal } = self;
@@ -54,7 +59,7 @@ impl User {
     }
 }
 
-fn user() -> User {
+pub(super) fn user() -> User {
     User::new(World::new(worlds::one_order()).unwrap())
 }
 

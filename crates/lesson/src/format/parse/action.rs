@@ -3,7 +3,7 @@
 use crate::format::condition::Condition;
 use crate::format::error::{AtLine, Diagnostic, ParseResult, bail, unknown};
 use crate::format::model::{ActionKind, LessonAction};
-use windtunnel_console::commands::NATS;
+use windtunnel_console::commands::{NATS, fault_for_label};
 use windtunnel_console::form::Template;
 use windtunnel_console::{self as console, UsageHint, WorldChange};
 use windtunnel_engine::world::Input;
@@ -103,6 +103,9 @@ fn fault(line: &str) -> Result<ActionKind, String> {
     let mut words = line.split_whitespace();
     let group = NATS.sub("fault");
     let verb = words.next().ok_or("a fault is missing")?;
+    if let Some(meant) = fault_for_label(verb) {
+        return fault(&line.replacen(verb, meant, 1));
+    }
     let command = group.and_then(|group| group.sub(verb));
     if command.is_none() && verb != "link" {
         let known = group.into_iter().flat_map(|group| group.subs).map(|sub| sub.name);

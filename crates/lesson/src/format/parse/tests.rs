@@ -205,7 +205,7 @@ fn errors_name_the_file_the_line_and_the_correction() {
         ("messages == 2", "massages == 2", 42, "available: exists, messages"),
         ("within: 5s", "within: soon", 43, "within needs a duration"),
         ("when: event crashed\n", "", 48, "no when"),
-        ("do: fault crash leader us-east/ORDERS", "do: fault kill n1", 52, "available: crash"),
+        ("do: fault crash leader us-east/ORDERS", "do: fault explode n1", 52, "available: crash"),
         ("crash leader us-east/ORDERS", "crash leader", 52, "of which stream"),
         (
             "crash leader us-east/ORDERS",
