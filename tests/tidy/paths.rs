@@ -1,4 +1,4 @@
-//! Finds the paths that a Rust file names: in imports, in code, and in the arguments of macros and attributes.
+//! Finds the paths that a Rust file names: in imports, in code, and inside macros and attributes.
 
 use proc_macro2::{Ident, TokenStream, TokenTree};
 use syn::ext::IdentExt;

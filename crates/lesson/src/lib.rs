@@ -26,7 +26,7 @@ pub use format::kv_status::describe_kv_status;
 pub use format::looks::{Look, LookOf, Looks};
 pub use format::model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use format::motif::{Colour, Motif};
-pub use format::parse::{parse_snippet, unquoted};
+pub use format::parse::{parse_snippet, unquoted, without_mark};
 pub use format::shown::ShownNames;
 pub use format::size::check_size;
 pub use format::{

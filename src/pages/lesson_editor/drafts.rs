@@ -183,8 +183,8 @@ impl DraftStore {
         let text = data.get_data("text/plain").unwrap_or_default();
         if let Err(why) = check_size(text.len() as u64) {
             self.note.set(format!("Nothing was pasted: {why}."));
-        } else if lesson_editor::is_complete_lesson(&text) {
-            self.replace(&text, "the pasted text");
+        } else if let Some(lesson) = lesson_editor::complete_lesson(&text) {
+            self.replace(&lesson, "the pasted text");
         } else if let Some(file) = data
             .files()
             .and_then(|files| files.get(0))

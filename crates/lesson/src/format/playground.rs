@@ -78,8 +78,9 @@ pub const FIGURE_TEMPLATE: &str = include_str!("../../../../content/templates/fi
 
 /// Returns whether the text of a file has controls, but no steps.
 pub fn is_playground(text: &str) -> bool {
-    text.lines().any(|line| line.trim_end() == "```controls")
-        && text.lines().all(|line| !line.starts_with("## "))
+    let is_step =
+        |line: &str| line.strip_prefix("##").is_some_and(|it| it.starts_with(char::is_whitespace));
+    text.lines().any(|line| line.trim_end() == "```controls") && !text.lines().any(is_step)
 }
 
 /// Returns whether a published file is a playground, which includes the figures.

@@ -5,8 +5,8 @@ pub mod guide;
 mod trial;
 
 use windtunnel_engine::world::Role;
-use windtunnel_lesson::Lesson;
 use windtunnel_lesson::third_party::ReviewVerdict;
+use windtunnel_lesson::{Lesson, without_mark};
 
 pub use drafts::{Draft, DraftId, Drafts, TabDrafts};
 pub use trial::{TrialState, trial_job};
@@ -40,12 +40,26 @@ pub fn file_stem(title: &str) -> String {
     }
 }
 
-/// Returns whether a text that is pasted is a complete lesson, and not a part of one.
-pub fn is_complete_lesson(text: &str) -> bool {
-    let has_line = |beginning| text.lines().any(|line| line.starts_with(beginning));
-    text.trim_start().starts_with("---")
-        && has_line("title:")
-        && (has_line("## ") || has_line("```controls"))
+/// Returns the complete lesson in a pasted text, or `None` if that is only a part of one. The lesson may be
+/// indented, or in the block that *Publish* gives.
+pub fn complete_lesson(text: &str) -> Option<String> {
+    let lines: Vec<&str> = text.lines().collect();
+    let start = lines.iter().position(|line| without_mark(line).trim() == "---")?;
+    let before = || lines[..start].iter().map(|line| line.trim());
+    if !before().all(|line| line.is_empty() || line.starts_with(['<', '`'])) {
+        return None;
+    }
+    let fence = before().rfind(|line| line.starts_with("```"));
+    let fence = fence.map(|line| line.trim_end_matches(|c| c != '`'));
+    let end = lines.iter().rposition(|line| Some(line.trim()) == fence).filter(|end| *end > start);
+    let (indent, _) = lines[start].split_once("---")?;
+    // The empty lines before a file stay: one keeps Jekyll from removing the front matter.
+    let first = if before().all(str::is_empty) { 0 } else { start };
+    let own = lines[first..end.unwrap_or(lines.len())].iter();
+    let lesson: String =
+        own.flat_map(|line| [line.strip_prefix(indent).unwrap_or(line), "\n"]).collect();
+    let has_line = |beginning| lesson.lines().any(|line| line.starts_with(beginning));
+    (has_line("title:") && (has_line("##") || has_line("```controls"))).then_some(lesson)
 }
 
 /// Returns a published text whose links to other pages of the site work anywhere. A draft has no address
@@ -134,9 +148,21 @@ mod tests {
 
     #[test]
     fn only_a_complete_lesson_replaces_the_draft() {
-        assert!(is_complete_lesson(TEMPLATE));
-        assert!(!is_complete_lesson("## A step\n\nText."));
-        assert!(!is_complete_lesson("---\ntitle: A\n---"));
+        assert_eq!(complete_lesson(TEMPLATE).as_deref(), Some(TEMPLATE));
+        assert_eq!(complete_lesson("## A step\n\nText."), None);
+        assert_eq!(complete_lesson("---\ntitle: A\n---"), None);
+        assert_eq!(complete_lesson(&format!("An example:\n{TEMPLATE}")), None);
+    }
+
+    #[test]
+    fn a_lesson_is_found_in_its_published_block_and_when_it_is_indented() {
+        let text = windtunnel_lesson::playground::FIGURE_TEMPLATE;
+        let block =
+            crate::own_figure::OwnFigure { text, height: 400, starts_by_itself: false }.block();
+        let indented = |text: &str| text.lines().flat_map(|line| ["    ", line, "\r\n"]).collect();
+        for pasted in [indented(&block), indented(text), block, format!("\u{feff}{text}")] {
+            assert_eq!(complete_lesson(&pasted).as_deref(), Some(text), "{pasted}");
+        }
     }
 
     #[test]

@@ -14,6 +14,7 @@ mod markdown;
 mod outline;
 mod sentence;
 mod snippet;
+mod spaces;
 mod status_table;
 mod steps;
 mod test;
@@ -45,21 +46,30 @@ impl Lesson {
     }
 }
 
-/// Returns a text without a leading U+FEFF. Decoding removes that from a file, but saved work and a host's
-/// message hold texts that others have decoded.
-pub(crate) fn without_mark(text: &str) -> &str {
+/// Returns a text without a leading U+FEFF. Decoding removes that from a file, but saved work, a host's
+/// message and the clipboard hold texts that others have decoded.
+pub fn without_mark(text: &str) -> &str {
     text.trim_start_matches('\u{feff}')
 }
 
 fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
     // Parsing cannot pause.
     crate::format::size::check_text(text).map_err(|why| vec![why])?;
-    let lines = (1..).zip(text.lines().map(str::trim_end));
+    let plain_lines = spaces::plain_lines(text);
+    let lines = (1..).zip(plain_lines.iter().map(|line| line.trim_end()));
     // An empty first line keeps Jekyll from removing the front matter.
     let lines: Vec<Line<'_>> = lines.skip_while(|(_, line)| line.is_empty()).collect();
     let wrong = |what: &str| Err(vec![Diagnostic::new(1, what)]);
     let Some((&(_, "---"), rest)) = lines.split_first() else {
-        return wrong("a file begins with --- and its title, summary, topology …");
+        return wrong(match lines.first().map_or("", |(_, line)| *line) {
+            line if line.trim_start() == "---" => {
+                "the file is indented; remove the spaces before each line"
+            }
+            line if line.contains("<wind-tunnel") || line.starts_with("```") => {
+                "this is the block for a page; keep only the lines between its outer fences"
+            }
+            _ => "a file begins with --- and its title, summary, topology …",
+        });
     };
     let Some(end) = rest.iter().position(|(_, line)| *line == "---") else {
         return wrong("the front matter is not closed with ---");

@@ -23,6 +23,8 @@ pub(super) fn read(line: u32, text: &str) -> ParseResult<Vec<Phrase>> {
             if !before.is_empty() {
                 phrases.push(plain(before));
             }
+            // An apostrophe or a quote in the sentence may have kept a non-breaking space.
+            let placeholder = placeholder.replace(char::is_whitespace, " ");
             phrases.push(parse_placeholder(line, placeholder.trim())?);
             rest = after;
         }
