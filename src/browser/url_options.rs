@@ -8,7 +8,7 @@
 use leptos::prelude::window;
 use web_sys::PerformanceNavigation;
 
-use windtunnel_lesson::saved_run::link;
+use windtunnel_player::shared_link;
 
 use super::dom::root_attribute;
 use super::theme::Theme;
@@ -82,9 +82,10 @@ impl UrlOptions {
             theme: get("theme").and_then(|theme| theme.parse().ok()),
             reduce_motion: get("motion").is_some_and(|value| value == "reduce"),
             lesson: None,
-            markdown: fragment.starts_with(link::PREFIX).then(|| fragment.clone()),
+            markdown: shared_link::lesson_in(&fragment),
             resume: get("resume"),
-            state: fragment.strip_prefix("#s=").map(str::to_owned).or_else(|| get("s")),
+            state: shared_link::run_in(&fragment)
+                .or_else(|| Some(shared_link::run_text(&get("s")?))),
         };
         if is_package() {
             options = Self { embed: true, state: None, markdown: None, resume: None, ..options };

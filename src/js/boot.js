@@ -36,7 +36,7 @@
   // A stranger must not put a text there. Such a page plays only its own content, as a SCORM package does.
   if (isFiguresCopy && !isHostAllowed()) root.dataset.package = "";
   const isEmbed = isOn("embed") || isOn("figure") || "package" in root.dataset;
-  const hasLink = /^#(s|md)=/.test(location.hash) || options.has("s");
+  const hasLink = /^#(s|md)(=|%3[Dd])/.test(location.hash) || options.has("s");
   const isForbidden = isFiguresCopy && "package" in root.dataset && (hasLink || !("opens" in root.dataset));
   /** @param {string} id */
   const byId = (id) => document.getElementById(id);
@@ -521,7 +521,7 @@
     });
     // Another shared session changes only the fragment of the address, for which browsers load no page.
     // An embed opens another third-party lesson in place, as the author's preview needs.
-    const needsReload = isEmbed ? /^#s=/ : /^#(s|md)=/;
+    const needsReload = isEmbed ? /^#s(=|%3[Dd])/ : /^#(s|md)(=|%3[Dd])/;
     addEventListener("hashchange", () => needsReload.test(location.hash) && location.reload());
     // A presentation has to be ready when its slide appears, and a preview has to tell its height. A figure
     // that starts by itself waits until it is in view: see figure.js.

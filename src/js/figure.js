@@ -198,7 +198,7 @@
   /** Shows the still of our playground. Other content and `start=auto` need the engine, once nearly in view. */
   function showStill() {
     const template = document.getElementById("figure");
-    const isOtherContent = /^#(s|md)=/.test(location.hash) || options.has("s");
+    const isOtherContent = /^#(s|md)(=|%3[Dd])/.test(location.hash) || options.has("s");
     document.getElementById("still")?.remove();
     if (template instanceof HTMLTemplateElement && !isOtherContent) {
       document.body.prepend(template.content);

@@ -313,7 +313,7 @@
     refuse({}, /** @type {CustomEvent<string>} */ (event).detail),
   );
   addEventListener("hashchange", ({ newURL }) => {
-    if (!/^#(s|md)=/.test(new URL(newURL).hash)) return;
+    if (!/^#(s|md)(=|%3[Dd])/.test(new URL(newURL).hash)) return;
     address = newURL;
     // A page further out may have chosen this link. Nothing done in it may count for the original address.
     keepsState = false;

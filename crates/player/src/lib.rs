@@ -22,6 +22,7 @@ mod random_use;
 #[cfg(test)]
 mod sample_lesson;
 pub mod saved;
+pub mod shared_link;
 pub mod start_page;
 mod trial;
 #[cfg(test)]

@@ -9,7 +9,7 @@ use super::pack::{PackError, pack};
 pub const PREFIX: &str = "#md=";
 const VERSION: &str = "1.";
 /// The prefix of the step at which the lesson opens, counted from 1.
-const STEP_PREFIX: &str = "&step=";
+pub const STEP_PREFIX: &str = "&step=";
 
 /// Returns the fragment for a lesson that opens at a step, counted from 0.
 pub fn encode(text: &str, step: usize) -> String {
