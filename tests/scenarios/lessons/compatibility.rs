@@ -20,6 +20,21 @@ fn each_frozen_file_opens_in_the_editor_without_errors() {
     }
 }
 
+/// A learner's saved place in an author's own file holds its outline, and is refused if that differs. The
+/// outline hashes the JSON of the topology, so a new or moved field there needs a migration.
+#[test]
+fn the_frozen_files_have_the_outlines_that_version_2_1_saved() {
+    for (file, outline) in [
+        ("lesson.md", 8_896_153_883_491_063_931),
+        ("challenge.md", 15_158_548_204_434_534_353),
+        ("playground.md", 18_329_179_113_375_404_428),
+    ] {
+        let verdict =
+            Review::new(&read_text(format!("{FOLDER}/{file}")), Audience::Learner).finish();
+        assert_eq!(verdict.lesson.unwrap().outline, outline, "{file}");
+    }
+}
+
 #[test]
 fn the_solution_of_the_frozen_challenge_passes_its_tests() {
     let text = read_text(format!("{FOLDER}/challenge.md"));
