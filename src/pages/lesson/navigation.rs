@@ -1,6 +1,7 @@
 //! The buttons that lead through a lesson: back, next, again, and from its end to the next lesson.
 
 use leptos::prelude::*;
+use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_model::lesson::{NextStep, TestState};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::LessonProgress;
@@ -34,10 +35,11 @@ pub(super) fn Navigation(
     // The lesson after this one: `None` while the list is loading, and `Some(None)` if there is none.
     let following = RwSignal::new(None::<Option<NextPage>>);
     let autosave = expect_context::<Autosave>();
+    // The lesson's file, and the progress with which a link or a file has opened it.
+    let arrival = StoredValue::new(None);
     Effect::new(move |_| {
         let Some(view) = lesson.get() else { return };
-        // The steps in a link or a file may be anyone's.
-        if view.is_third_party || autosave.is_from_link() {
+        if view.is_third_party {
             return;
         }
         let reached = view.steps.iter().filter(|step| step.entered).count();
@@ -49,6 +51,22 @@ pub(super) fn Navigation(
             }
             _ => LessonProgress::Reached { step: reached, of: view.steps.len() },
         };
+        // The steps in a link or a file may be anyone's, so only what the learner adds to them counts.
+        if autosave.is_from_link() {
+            if playing.get() {
+                return;
+            }
+            match arrival.get_value() {
+                Some((file, given)) if file == view.file => {
+                    if !progress.is_beyond(given) {
+                        return;
+                    }
+                }
+                _ => return arrival.set_value(Some((view.file.clone(), progress))),
+            }
+        } else {
+            arrival.set_value(None);
+        }
         store.record(&view.file, progress);
     });
     // The list of lessons is loaded only once the learner reaches the end.
@@ -200,6 +218,15 @@ fn next_lesson_link(following: Option<Option<NextPage>>) -> AnyView {
 pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let docs = Memo::new(move |_| lesson.get()?.docs.clone());
+    let autosave = expect_context::<Autosave>();
+    let progress = expect_context::<ProgressStore>().progress;
+    let is_uncounted = move || {
+        let Some(view) = lesson.get() else { return false };
+        let could_count =
+            !view.is_third_party && !view.file.starts_with(TALK_FOLDER) && !is_framed();
+        let is_done = progress.read().get(&view.file) == Some(LessonProgress::Done);
+        could_count && autosave.is_from_link() && !is_done
+    };
     let takeaway = Memo::new(move |_| {
         if !is_at_end(lesson) {
             return None;
@@ -214,6 +241,12 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
                 <div class="sheet ending">
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
+                    <Show when=is_uncounted>
+                        <p class="quiet">
+                            "The link or file that you opened had already finished this lesson, so it does not \
+                             count towards your progress."
+                        </p>
+                    </Show>
                     {move || docs.get().map(further_reading_link)}
                     {button(player, "Restart this step", "btn ghost", LessonCommand::Again)}
                 </div>

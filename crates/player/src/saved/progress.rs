@@ -20,6 +20,17 @@ pub enum LessonProgress {
     Done,
 }
 
+impl LessonProgress {
+    /// Returns whether this is further than some earlier progress in the same lesson.
+    pub const fn is_beyond(self, earlier: Self) -> bool {
+        match (earlier, self) {
+            (Self::Done, _) => false,
+            (_, Self::Done) => true,
+            (Self::Reached { step: before, .. }, Self::Reached { step, .. }) => step > before,
+        }
+    }
+}
+
 /// The progress in all lessons that were begun.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct CourseProgress {
@@ -36,14 +47,8 @@ impl CourseProgress {
     /// Records the progress in a lesson, and returns whether it has advanced. Progress never goes back.
     /// Talks are not recorded, because they always open at their beginning.
     pub fn record(&mut self, file: &str, progress: LessonProgress) -> bool {
-        use LessonProgress::{Done, Reached};
-        let has_advanced = !file.starts_with(TALK_FOLDER)
-            && match (self.get(file), progress) {
-                (Some(Done), _) => false,
-                (_, Done) => true,
-                (Some(Reached { step: before, .. }), Reached { step, .. }) => step > before,
-                (None, Reached { step, .. }) => step > 1,
-            };
+        let earlier = self.get(file).unwrap_or(LessonProgress::Reached { step: 1, of: 1 });
+        let has_advanced = !file.starts_with(TALK_FOLDER) && progress.is_beyond(earlier);
         if has_advanced {
             self.lessons.insert(file.to_owned(), progress);
         }
