@@ -8,7 +8,7 @@ export const RENAMED_IMAGE =
   "This figure's text cannot be found, because the name of its image does not end in -light.svg. " +
   "If your site generator renames images, keep the figure's files with your static ones.";
 /** A fenced block that no Markdown processor has seen, as in a page of plain HTML. */
-const RAW_BLOCK = /^(`{3,}).*\n([\s\S]*\n)\1\s*$/;
+const RAW_BLOCK = /^(`{3,}).*\n([\s\S]*\n)[ \t]*\1\s*$/;
 
 /**
  * Returns the text of highlighted code. Some highlighters break its lines with <br>, or number them.
@@ -27,7 +27,34 @@ function codeIn(node) {
  */
 export function blockIn(element) {
   const code = element.querySelector("pre code") ?? element.querySelector("pre");
-  return code ? codeIn(code) : RAW_BLOCK.exec(element.textContent.trim())?.[2];
+  const text = code ? codeIn(code) : RAW_BLOCK.exec(element.textContent.trim())?.[2];
+  return text && withoutIndent(text);
+}
+
+/**
+ * Removes the indentation that a block has from the HTML around it. The first line may follow a tag instead.
+ * @param {string} text
+ */
+function withoutIndent(text) {
+  const indents = Array.from(text.matchAll(/\n([ \t]*)\S/g), ([, indent]) => indent.length);
+  const shortest = indents.reduce((one, other) => Math.min(one, other), indents[0] ?? 0);
+  return text.replace(new RegExp(`^[ \\t]{0,${shortest}}`, "gm"), "");
+}
+
+/**
+ * Returns the error for an element without content. It names an attribute that may be mistyped.
+ * @param {Element} element
+ * @param {string[]} known The attributes that choose the frame's address.
+ */
+export function whyEmpty(element, known) {
+  const isKnown = (/** @type {string} */ name) =>
+    known.includes(name) || name in element || /^(class|theme|tabindex|_.*|.+-.+)$/.test(name);
+  const unknown = element.getAttributeNames().find((name) => !isKnown(name));
+  const cause = unknown ? `, because "${unknown}" is not one of its attributes` : "";
+  return (
+    `This element has nothing to show${cause}. Name its content with lesson, talk, challenge, playground, ` +
+    "figure, link or src, or put a fenced block of code between its tags."
+  );
 }
 
 /**

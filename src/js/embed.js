@@ -5,9 +5,10 @@
 
 /** @import { Content, Direction, Report, Theme, WindTunnelElement } from "./embed.js" */
 
+import { contentOf, hasLostQuery } from "./embed-address.js";
 import { addPaper, Cover } from "./embed-image.js";
 import { colorsOf, fontOf, isOnCurrentSlide, nameOf, selfAndAncestors, themeAround } from "./embed-page.js";
-import { besideImage, blockIn, editorLink, fetchLesson, RENAMED_IMAGE } from "./embed-source.js";
+import { besideImage, blockIn, editorLink, fetchLesson, RENAMED_IMAGE, whyEmpty } from "./embed-source.js";
 import { Tick } from "./embed-tick.js";
 
 (() => {
@@ -60,25 +61,6 @@ import { Tick } from "./embed-tick.js";
   const FORWARD_KEYS = ["PageDown", "ArrowRight", "ArrowDown", " "];
 
   const prefersDark = matchMedia("(prefers-color-scheme: dark)");
-
-  /**
-   * Returns the part of a frame's address that chooses its content. Some hosts drop the extension.
-   * @param {string} address
-   */
-  function contentOf(address) {
-    const { pathname, searchParams, hash } = new URL(address);
-    return JSON.stringify([pathname.replace(/\.html$/, ""), searchParams.get("s"), hash]);
-  }
-
-  /**
-   * Returns whether a server has dropped the query along with the extension, as `docusaurus serve` does.
-   * @param {string | undefined} address The frame's own address.
-   * @param {string} wanted
-   */
-  function hasLostQuery(address, wanted) {
-    const { pathname, search } = new URL(address ?? wanted);
-    return search === "" && !pathname.endsWith(".html") && wanted.includes(".html?");
-  }
 
   /**
    * Returns whether a message comes from Windtunnel's site. In a sandboxed page, the frame has no origin.
@@ -207,6 +189,7 @@ import { Tick } from "./embed-tick.js";
     }
     /** @param {Content} what */
     open(what) {
+      if (this.#connection && !this.#frame && this.#isEmpty()) this.#render();
       this.#send({ ...what, type: "open" });
     }
     /** @param {Theme} theme */
@@ -296,8 +279,13 @@ import { Tick } from "./embed-tick.js";
         if (frame !== this.#frame) return;
         this.#block = this.#currentBlock();
         frame.title = this.#title();
-        if (this.hasAttribute("figure")) this.#showFigure();
+        // The script that has created the element may be about to call `open`.
+        if (this.#isEmpty() && this.#outbox.length === 0) setTimeout(failUnlessLoaded);
+        else if (this.hasAttribute("figure")) this.#showFigure();
         else this.#load();
+      };
+      const failUnlessLoaded = () => {
+        if (frame === this.#frame && !frame.isConnected) this.#fail(whyEmpty(this, CONTENT));
       };
       const needsChildren = this.hasAttribute("figure") || !this.#namesContent();
       // The parser has yet to read what is between the tags.
@@ -309,6 +297,12 @@ import { Tick } from "./embed-tick.js";
     /** Returns whether an attribute chooses the content, rather than what is between the tags. */
     #namesContent() {
       return this.hasAttribute("src") || this.hasAttribute("link") || this.#named() !== undefined;
+    }
+
+    /** Returns whether neither an attribute, nor a block, nor an image gives the element content. */
+    #isEmpty() {
+      const hasImage = this.hasAttribute("figure") ? this.querySelector("img") : besideImage(this, ".txt");
+      return !this.#namesContent() && blockIn(this) === undefined && !hasImage;
     }
 
     #currentBlock() {

@@ -1,6 +1,7 @@
 // A figure whose source is a block of code in its page, as Markdown processors and highlighters write it.
 // mkdocs.test.mjs has a real generator.
 
+import { deflateRawSync } from "node:zlib";
 import {
   blockSource,
   blockWithScript,
@@ -66,6 +67,67 @@ test("an error takes the block's place, fires an event, and leads to the editor"
   const link = alerts.first().getByRole("link", { name: "Open it in the editor" });
   await visit(page, await link.getAttribute("href"));
   await expect(page.getByRole("textbox", EDITOR)).toHaveValue(unreadable);
+});
+
+test("a block plays when it is indented, and a file when it is in UTF-16", async ({ page, openCourse }) => {
+  const indented = (text) => text.replace(/^/gm, "    ");
+  const raw = indented(`<wind-tunnel figure>\n\`\`\`\`text\n${escaped(SOURCE)}\`\`\`\`\n</wind-tunnel>`);
+  await page.route("**/wide.txt", (route) =>
+    route.fulfill({ body: Buffer.from(`\ufeff${SOURCE}`, "utf16le") }),
+  );
+  await openCourse(
+    `${raw}${inElement(indented(escaped(SOURCE)))}<wind-tunnel figure src="wide.txt"></wind-tunnel>`,
+  );
+  for (const element of await page.locator("wind-tunnel").all()) {
+    await element.scrollIntoViewIfNeeded();
+    await expect(button(element.frameLocator("iframe"), "Publish an order")).toBeVisible();
+  }
+  expect(await page.evaluate(() => errors)).toEqual([]);
+});
+
+test("an element that has nothing to show says why, and can still be given content", async ({
+  page,
+  openCourse,
+}) => {
+  await page.route("**/latin.txt", (route) =>
+    route.fulfill({ body: Buffer.from(`${SOURCE}Größe`, "latin1") }),
+  );
+  const attributes = ["", "figure", 'class="a" leson="a-worker-dies"', 'src="latin.txt"'];
+  await openCourse(attributes.map((it) => `<wind-tunnel ${it}></wind-tunnel>`).join(""));
+  const causes = [/nothing to show\./, /nothing to show\./, /"leson" is not/, /not UTF-8/];
+  await expect(page.getByRole("alert")).toContainText(causes);
+  expect(await page.evaluate(() => errors.length)).toBe(causes.length);
+
+  const first = page.locator("wind-tunnel").first();
+  await first.evaluate((element, markdown) => element.open({ markdown }), SOURCE);
+  await expect(first.frameLocator("iframe").getByText("ORDERS is empty.")).toBeVisible();
+
+  await page.evaluate(
+    (markdown) => {
+      const element = document.createElement("wind-tunnel");
+      element.open({ markdown });
+      document.body.prepend(element);
+    },
+    SOURCE.replace("is empty.", "waits."),
+  );
+  await expect(first.frameLocator("iframe").getByText("ORDERS waits.")).toBeVisible();
+  expect(await page.evaluate(() => errors.length)).toBe(causes.length);
+});
+
+test("the editor takes a published block, and a link that mail has changed", async ({ page }) => {
+  const body = deflateRawSync(SOURCE).toString("base64url");
+  await visit(page, `?write#md%3D1.${body.slice(0, 40)}%20${body.slice(40)}.&utm_source=mail`);
+  const editor = page.getByRole("textbox", EDITOR);
+  await expect(editor).toHaveValue(SOURCE);
+  await editor.evaluate(
+    (field, text) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/plain", text);
+      field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+    },
+    example("figure-block").replace("One order", "Pasted"),
+  );
+  await expect(editor).toHaveValue(SOURCE.replace("One order", "Pasted"));
 });
 
 test("an image that a generator has renamed is an error", async ({ page, openCourse }) => {

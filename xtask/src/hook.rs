@@ -17,8 +17,14 @@ use crate::{licenses, tools};
 const LICENSES: &str = "LICENSES.txt";
 
 /// The modules in `src/js` that make up the script `embed.js`, each after those that it imports.
-const ELEMENT_MODULES: [&str; 5] =
-    ["embed-page.js", "embed-image.js", "embed-source.js", "embed-tick.js", "embed.js"];
+const ELEMENT_MODULES: [&str; 6] = [
+    "embed-address.js",
+    "embed-page.js",
+    "embed-image.js",
+    "embed-source.js",
+    "embed-tick.js",
+    "embed.js",
+];
 
 /// Finishes the staged site. Each step builds on those before it.
 pub(crate) fn finish_site(sh: &Shell) -> Result<()> {
