@@ -5,6 +5,7 @@ use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::playground;
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
+use windtunnel_player::saved::SharedRun;
 
 use crate::browser::url_options::site_url;
 use crate::state::catalog;
@@ -13,7 +14,7 @@ use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
 use crate::widgets::embed_preview::{AS_FIGURE, EmbedPreview};
 use crate::widgets::toggles::checkbox;
-use crate::widgets::translation::replaced;
+use crate::widgets::translation::{phrase, replaced};
 
 /// The description of a link that has only the code of its programs.
 pub(super) const ONLY_CODE: &str =
@@ -36,7 +37,7 @@ impl From<Embed> for Choice {
 #[component]
 pub(super) fn EmbedTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let moment = player.share_link();
+    let SharedRun { run: moment, omissions } = player.share_link();
     let text = moment.shareable();
     let loader = expect_context::<Loader>();
     let third_party = untrack(|| loader.shown_third_party())
@@ -49,9 +50,13 @@ pub(super) fn EmbedTab() -> impl IntoView {
         .map(|it| it.subject.clone())
         .or_else(|| link.map(EmbedContent::default_for));
     let subject = RwSignal::new(first.unwrap_or_else(first_playground));
-    let code_only_subject =
-        if moment.has_only_code { link.map(EmbedContent::from_share_link) } else { None };
-    let has_only_code = move || subject.with(|subject| code_only_subject.as_ref() == Some(subject));
+    let moment_subject = link.map(EmbedContent::from_share_link);
+    let only_code = if moment.has_only_code { ONLY_CODE } else { "" };
+    let left_out = format!("{only_code} {omissions}").trim().to_owned();
+    let omission_note = move || {
+        let is_of_moment = subject.with(|subject| moment_subject.as_ref() == Some(subject));
+        (is_of_moment && !left_out.is_empty()).then(|| view! { <p>{phrase(left_out.clone())}</p> })
+    };
     let untitled = |subject| Embed::new(subject, "a simulation");
     let this_moment = |link| Choice {
         embed: untitled(EmbedContent::from_share_link(link)),
@@ -146,7 +151,7 @@ pub(super) fn EmbedTab() -> impl IntoView {
             </fieldset>
         </div>
         {text.err().map(|why| view! { <p>{why}</p> })}
-        {move || has_only_code().then(|| view! { <p>{ONLY_CODE}</p> })}
+        {omission_note}
         <CopyField text=html label="The HTML for your page" rows=3/>
         <EmbedPreview embed figure_height/>
     }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::saved_run::link;
+use windtunnel_player::saved::SharedRun;
 
 use super::embed_tab::{EmbedTab, ONLY_CODE};
 use crate::browser::url_options::{base_url, site_url};
@@ -18,12 +19,14 @@ use crate::widgets::translation::{phrase, replaced};
 const LINK: &str = "Link";
 const TABS: &[&str] = &[LINK, "Embed"];
 /// The description of a link to the current moment.
-const TO_MOMENT: &str = "Anyone who opens this link sees exactly this moment and can step back \
-     through the run. Everything is stored in the link.";
+const TO_MOMENT: &str =
+    "Anyone who opens this link sees this moment and can step back through the run.";
 /// The description of a link to the beginning of a run or a lesson.
-const TO_BEGINNING: &str =
-    "Anyone who opens this link starts at the beginning. Everything is stored in the link.";
+const TO_BEGINNING: &str = "Anyone who opens this link starts at the beginning.";
 const NO_SERVER: &str = "Nothing is stored on a server.";
+/// The sentence about what no link to a run has.
+const NO_CONSOLE: &str = "The link has your actions, but not the console's history, output or contexts, or files that no \
+     action has used.";
 
 #[component]
 pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
@@ -47,32 +50,43 @@ pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
 fn LinkTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<Loader>();
-    let moment = ShareLink::new(&player.share_link(), "", TO_MOMENT);
+    let moment = player.run_to_moment();
     // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());
-    let (label, from_beginning) = match lesson {
-        Some(lesson) => (
-            "The lesson from its beginning, instead of this moment without its text",
-            Some(ShareLink {
-                address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
-                description: format!("{TO_BEGINNING} {NO_SERVER}"),
-            }),
-        ),
-        None => (
-            "From the beginning, with everything that follows (for a presentation)",
-            player.link_from_start().map(|run| ShareLink::new(&run, "?present=1", TO_BEGINNING)),
-        ),
+    let whole_run = if lesson.is_none() { player.link_from_start() } else { None };
+    let label = match (&lesson, &whole_run) {
+        (Some(_), _) => {
+            Some("The lesson from its beginning, instead of this moment without its text")
+        }
+        (_, Some(_)) => {
+            Some("From the beginning, with everything that follows (for a presentation)")
+        }
+        (None, None) => None,
     };
     let is_from_beginning = RwSignal::new(false);
-    let choice = from_beginning.is_some().then(|| checkbox(is_from_beginning, label));
-    let shown_link = Memo::new(move |_| match &from_beginning {
-        Some(from_beginning) if is_from_beginning.get() => from_beginning.clone(),
-        _ => moment.clone(),
+    let choice = label.map(|label| checkbox(is_from_beginning, label));
+    let includes_dropped = RwSignal::new(false);
+    let shown_link = Memo::new(move |_| {
+        let share = |run: &SavedRun, options, if_complete| {
+            ShareLink::new(player, run, includes_dropped.get(), options, if_complete)
+        };
+        match (is_from_beginning.get(), &lesson, &whole_run) {
+            (true, Some(lesson), _) => ShareLink {
+                address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
+                description: format!("{TO_BEGINNING} {NO_SERVER}"),
+                has_dropped_files: false,
+            },
+            (true, _, Some(run)) => share(run, "?present=1", TO_BEGINNING),
+            _ => share(&moment, "", TO_MOMENT),
+        }
     });
     let text = Signal::derive(move || shown_link.get().address.unwrap_or_default());
     view! {
         <p>{move || phrase(shown_link.get().description)}</p>
         {choice}
+        <Show when=move || shown_link.read().has_dropped_files>
+            {checkbox(includes_dropped, "Include the files from my computer")}
+        </Show>
         <Show when=move || shown_link.read().address.is_some()>
             <CopyField text label="The link"/>
         </Show>
@@ -86,19 +100,32 @@ struct ShareLink {
     address: Option<String>,
     /// A sentence about its contents, or about the limit that it exceeds.
     description: String,
+    /// True if its run uses files from the user's disk, whether or not the link has their contents.
+    has_dropped_files: bool,
 }
 
 impl ShareLink {
     /// Creates the link of a run. `if_complete` describes it, unless it has only the code of its programs.
-    fn new(link: &SavedRun, options: &str, if_complete: &str) -> Self {
-        let contents = if link.has_only_code { ONLY_CODE } else { if_complete };
-        match link.shareable() {
-            Ok(text) => Self {
-                address: Some(address(options, &text)),
-                description: format!("{contents} {NO_SERVER}"),
-            },
-            Err(description) => Self { address: None, description },
-        }
+    fn new(
+        player: PlayerHandle,
+        run: &SavedRun,
+        includes_dropped: bool,
+        options: &str,
+        if_complete: &str,
+    ) -> Self {
+        let has_dropped_files =
+            run.input_files().iter().any(|file| file.bytes.is_some() && player.is_dropped(file));
+        let SharedRun { run, omissions } =
+            SharedRun::new(run.clone(), |file| !includes_dropped && player.is_dropped(file));
+        let contents = if run.has_only_code { ONLY_CODE } else { if_complete };
+        let (address, description) = match run.shareable() {
+            Ok(text) => {
+                let description = format!("{contents} {NO_SERVER} {NO_CONSOLE} {omissions}");
+                (Some(address(options, &text)), description.trim_end().to_owned())
+            }
+            Err(why) => (None, why),
+        };
+        Self { address, description, has_dropped_files }
     }
 }
 
@@ -109,5 +136,5 @@ fn address(options: &str, link: &str) -> String {
 
 /// Returns the address of the current moment. If that is too large, the page that it opens says so.
 pub(crate) fn moment_address(player: PlayerHandle) -> String {
-    address("", &player.share_link().encode())
+    address("", &player.share_link().run.encode())
 }

@@ -73,13 +73,15 @@ fn opened_by(selector: &str) -> RwSignal<bool> {
 
 /// Shows the ways to saved work, if there is any.
 fn offer_saved_work() {
-    let all = work_store::all();
     if let Some(ways) = query::<HtmlElement>(".hero__saved") {
-        ways.set_hidden(all.is_empty());
+        ways.set_hidden(work_store::entries().is_empty());
     }
-    if let Some(link) = query::<Element>("#resume")
-        && let Some(last) = SavedWork::last(&all)
-    {
+    let all = work_store::all();
+    let last = SavedWork::last(&all);
+    if let Some(way) = query::<HtmlElement>("#last-session") {
+        way.set_hidden(last.is_none());
+    }
+    if let (Some(link), Some(last)) = (query::<Element>("#resume"), last) {
         link.set_text_content(Some(&format!(
             "Continue your last session in {}",
             last.label.title()
@@ -146,7 +148,7 @@ fn show_figure(player: PlayerHandle, page: Element) {
     };
     // No published playground has this world, so the link must not name one.
     let address =
-        move || format!("{}#s={}", page::EMBED, player.share_link().at_place(None).encode());
+        move || format!("{}#s={}", page::EMBED, player.share_link().run.at_place(None).encode());
     fill("#hero-figure", move || view! { <Figure reset address/> });
     play_while_in_view(player, page);
 }

@@ -3,7 +3,7 @@
 use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 
-use super::console_entry::{Entry, PrintedEntry, announce_output};
+use super::console_entry::{Entry, PrintedEntry, announce_output, restored_transcript};
 use super::console_question::{give_files, question, waiting};
 use crate::browser::focus;
 use crate::browser::read_file::{allow_drop, take_dropped_files};
@@ -27,6 +27,10 @@ pub(crate) fn Console() -> impl IntoView {
         player.console_version.track();
         let lines = player.console_lines().into_iter();
         lines.map(|(entry, output)| PrintedEntry::new(player, &entry, output)).collect::<Vec<_>>()
+    });
+    let restored = Memo::new(move |_| {
+        player.opened.track();
+        player.with_own_player(|own| own.restored_transcript().to_vec())
     });
     let diagnosed = Memo::new(move |_| player.console_diagnosis());
     let diagnosed_line =
@@ -59,6 +63,7 @@ pub(crate) fn Console() -> impl IntoView {
         diagnosed_line.track();
         lesson_line.track();
         asked.track();
+        restored.track();
         if let Some(output) = output.get() {
             request_animation_frame(move || scroll_to_last_entry(&output, follows));
         }
@@ -153,9 +158,10 @@ pub(crate) fn Console() -> impl IntoView {
                 tabindex="0"
                 aria-label="Console output"
             >
-                <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty)>
+                <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty) || !restored.with(Vec::is_empty)>
                     "The nats command line. Try: stream ls · help · or paste commands from a tutorial"
                 </p>
+                {move || restored_transcript(restored.get())}
                 <For each=move || 0..printed.read().len() key=|index| *index let:index>
                     {
                         // Only an entry that changes is drawn again, so an unfolded report stays open.

@@ -8,6 +8,7 @@ use windtunnel_console::{CommandState, ConsoleEntry, Line, LineKind, Output};
 use windtunnel_diagnosis::Diagnosis;
 use windtunnel_engine::client::object::File;
 use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::saved::TranscriptEntry;
 
 use crate::actions::command_link::with_command_links;
 use crate::actions::diagnosis::diagnosis_view;
@@ -143,6 +144,29 @@ pub(super) fn Entry(
         </div>
     }
     .into_any()
+}
+
+/// Draws the transcript of saved work. A download may be anyone's, so none of its text becomes a button.
+pub(super) fn restored_transcript(entries: Vec<TranscriptEntry>) -> Option<AnyView> {
+    if entries.is_empty() {
+        return None;
+    }
+    let draw = |TranscriptEntry { typed, output }| {
+        let is_remark = typed.is_empty();
+        view! {
+            <div class="console__restored-entry">
+                <div class="console__typed" hidden=is_remark>{typed}</div>
+                <div class="console__line">{output}</div>
+            </div>
+        }
+    };
+    let transcript = view! {
+        <div class="console__restored" data-testid="console-restored">
+            <div translate="no">{entries.into_iter().map(draw).collect_view()}</div>
+            <p class="console__line hint">"The lines above were saved with this work."</p>
+        </div>
+    };
+    Some(transcript.into_any())
 }
 
 /// Draws the lines of an output. A report is folded, unless a lesson is about one of its lines.

@@ -1,4 +1,4 @@
-//! The menu of the playback bar: hops, *Run until*, undo, the other runs, details and the seed.
+//! The menu of the playback bar: hops, *Run until*, undo and redo, the other runs, details and the seed.
 
 use leptos::prelude::*;
 use windtunnel_model::BranchInfo;
@@ -78,9 +78,10 @@ fn run_until_items(player: PlayerHandle, done: Trigger) -> impl IntoView {
     }
 }
 
-/// Returns undo, and the branches: an action in the past begins a new one, and the old future stays.
+/// Returns undo, redo and the branches: an action in the past begins a new one, and the old future stays.
 fn runs(player: PlayerHandle, done: Trigger) -> impl IntoView {
     let can_undo = Memo::new(move |_| player.model.read().playback.can_undo);
+    let can_redo = Memo::new(move |_| player.model.read().playback.can_redo);
     let branches = Memo::new(move |_| player.model.read().playback.branches.clone());
     let item = move |BranchInfo { id, name, from, current }| {
         let press = move |_| {
@@ -108,10 +109,18 @@ fn runs(player: PlayerHandle, done: Trigger) -> impl IntoView {
             >
                 "Undo the last action"
             </button>
+            <button
+                type="button"
+                class="menu__item"
+                aria-disabled=move || (!can_redo.get()).to_string()
+                on:click=move |_| player.dispatch(PlayerCommand::Redo)
+            >
+                "Redo the undone action"
+            </button>
             {move || match branches.get() {
                 list if list.len() > 1 => list.into_iter().map(item).collect_view().into_any(),
-                _ => view! { <p class="quiet">"Step back and try something different. Both runs are kept \
-                    here."</p> }
+                _ => view! { <p class="quiet">"Step back and try something different. You can switch \
+                    between both runs here until you reload or leave the page."</p> }
                     .into_any(),
             }}
         </div>

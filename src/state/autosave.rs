@@ -1,8 +1,6 @@
 //! Saves the user's work in a playground or lesson soon after each action, and when the page is hidden
 //! or left. If that fails, the user hears of it at once, and can download the work.
 
-use std::mem::{Discriminant, discriminant};
-
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev;
 use leptos::prelude::*;
@@ -12,8 +10,8 @@ use leptos_use_event_listener::{
 };
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::FormatError;
-use windtunnel_player::saved::{SaveError, SavedWork, Stamp, WorkLabel};
-use windtunnel_player::{PlayerCommand, SessionFingerprint};
+use windtunnel_player::saved::{Capture, SaveError, SavedWork, Stamp, WorkLabel};
+use windtunnel_player::{Player, PlayerCommand, SessionFingerprint};
 
 use super::drafts::Drafts;
 use super::handle::PlayerHandle;
@@ -34,8 +32,8 @@ enum SaveState {
     Unrestored { had_changes: bool },
     /// The entry has all that the user has done, which may be nothing.
     Saved,
-    /// The entry has the code of a program, but its run was too long.
-    OnlyCode,
+    /// The entry lacks a part that exceeds its limits, such as a file or the run of a program.
+    Partial,
     /// The user has done something that the entry lacks.
     Changed,
 }
@@ -93,7 +91,7 @@ impl Session {
 
     /// Returns whether some of the work is neither in the entry nor in a file.
     fn is_at_risk(&self) -> bool {
-        (self.state.has_changes() || self.state == SaveState::OnlyCode) && !self.is_downloaded
+        (self.state.has_changes() || self.state == SaveState::Partial) && !self.is_downloaded
     }
 }
 
@@ -102,12 +100,15 @@ impl Session {
 struct Version {
     run: SessionFingerprint,
     code_edits: u64,
+    console_changes: u64,
     is_compared: bool,
 }
 
 impl Version {
     fn has_action_since(self, earlier: Self) -> bool {
-        self.run.has_action_since(earlier.run) || self.code_edits != earlier.code_edits
+        self.run.has_action_since(earlier.run)
+            || self.code_edits != earlier.code_edits
+            || self.console_changes != earlier.console_changes
     }
 }
 
@@ -118,8 +119,8 @@ pub(crate) struct Autosave {
     pub(crate) problem: RwSignal<Option<SaveError>>,
     /// The work of an earlier visit to this content, until the user acts in this one.
     pub(crate) offer: RwSignal<Option<SavedWork>>,
-    /// The kind of problem that the user has dismissed.
-    dismissed: StoredValue<Option<Discriminant<SaveError>>>,
+    /// The problem that the user has dismissed.
+    dismissed: StoredValue<Option<SaveError>>,
     /// None until the first content is open.
     session: StoredValue<Option<Session>>,
     /// The version at the last attempt to save.
@@ -180,6 +181,7 @@ impl Autosave {
         let is_due = StoredValue::new(false);
         Effect::new(move || {
             self.player.model.track();
+            self.player.console_version.track();
             self.drafts.edits.track();
             let Some(saved) = self.saved.get_value() else { return };
             let version = self.version();
@@ -239,20 +241,26 @@ impl Autosave {
             let result = self.write(&mut session);
             // Content that the user has only looked at is no loss.
             let result = if session.is_new() { Ok(()) } else { result };
-            if session.state == SaveState::Saved && result == Err(SaveError::OnlyCode) {
-                session.state = SaveState::OnlyCode;
-            }
             self.report(result);
         }
         self.session.set_value(Some(session));
     }
 
     fn write(self, session: &mut Session) -> Result<(), SaveError> {
-        let mut work = self.capture(session, Limits::SAVED)?;
+        let Capture { mut work, omission } = self.capture(session, Limits::SAVED)?;
         work.check_code_size()?;
-        let in_browser = if self.outlives_tab() { work_store::write(&mut work) } else { Ok(()) };
+        let in_browser = if self.outlives_tab() {
+            work_store::write(&mut work, &mut session.slot)
+        } else {
+            Ok(())
+        };
         session.stamp.clone_from(&work.stamp);
-        session.state = if work.has_changes { SaveState::Changed } else { SaveState::Saved };
+        session.state = match &omission {
+            _ if work.has_changes => SaveState::Changed,
+            // Asking the user to stay makes sense only if a download would keep more.
+            Some(omission) if omission.offers_download() && !session.is_new() => SaveState::Partial,
+            _ => SaveState::Saved,
+        };
         let in_tab = session.slot.write(&work);
         in_browser?;
         if work.has_changes {
@@ -264,7 +272,9 @@ impl Autosave {
         if self.is_in_lesson() && self.progress.has_failed.get_untracked() {
             return Err(SaveError::Storage);
         }
-        work.check_complete()?;
+        if let Some(omission) = omission {
+            return Err(omission);
+        }
         if self.version().is_compared && work.comparison.is_none() {
             return Err(SaveError::WhatIf);
         }
@@ -275,23 +285,20 @@ impl Autosave {
     }
 
     /// Returns the work on the stage.
-    pub(super) fn capture(
-        self,
-        session: &Session,
-        limits: Limits,
-    ) -> Result<SavedWork, FormatError> {
+    pub(super) fn capture(self, session: &Session, limits: Limits) -> Result<Capture, FormatError> {
         let player = self.player;
-        Ok(SavedWork {
-            run: player.with_own_player(|own| own.save(limits)).encode_within(limits)?,
+        let Capture { work, omission } = player.with_own_player(|own| Capture::new(own, limits))?;
+        let work = SavedWork {
             label: session.label.clone(),
-            streams: player.with_own_player(|own| own.playback().stream_names()),
             programs: self.drafts.save(),
             panels: self.panels.open(),
             selection: player.selection().map(|entity| entity.id()),
             comparison: player.pair_link().and_then(|link| link.encode_within(Limits::SAVED).ok()),
             stamp: session.stamp.clone(),
             has_changes: session.state.has_changes(),
-        })
+            ..work
+        };
+        Ok(Capture { work, omission })
     }
 
     /// Shows why the latest work is not saved, or takes that notice away.
@@ -300,7 +307,8 @@ impl Autosave {
         if problem.is_none() {
             self.dismissed.set_value(None);
         }
-        let problem = problem.filter(|it| self.dismissed.get_value() != Some(discriminant(it)));
+        let problem =
+            problem.filter(|it| self.dismissed.get_value().is_none_or(|old| !it.repeats(&old)));
         if *self.problem.read_untracked() != problem {
             self.problem.set(problem);
         }
@@ -308,7 +316,7 @@ impl Autosave {
 
     /// Hides the problem for as long as it lasts.
     pub(crate) fn dismiss(self) {
-        self.dismissed.set_value(self.problem.read_untracked().as_ref().map(discriminant));
+        self.dismissed.set_value(self.problem.get_untracked());
         self.problem.set(None);
     }
 
@@ -319,16 +327,10 @@ impl Autosave {
         let Some(session) = self.session() else { return };
         let notice = match self.capture(&session, Limits::FILE) {
             Err(why) => format!("This run is too large for a file as well: {why}."),
-            Ok(work) => {
+            Ok(Capture { work, omission }) => {
                 work_store::download(&work);
                 self.session.set_value(Some(Session { is_downloaded: true, ..session }));
-                if work.check_complete() == Err(SaveError::OnlyCode) {
-                    "The program's run is too long for a file too, so the file has only its code."
-                } else {
-                    "To open the file later, go to any Windtunnel playground and choose Saved work from \
-                     the ⋯ menu."
-                }
-                .to_owned()
+                download_notice(omission)
             }
         };
         self.player.dispatch(PlayerCommand::ShowNotice(notice));
@@ -378,7 +380,22 @@ impl Autosave {
         Version {
             run: self.player.with_own_player(|own| own.playback().revision()),
             code_edits: self.drafts.edits.get_untracked(),
+            console_changes: self.player.with_own_player(Player::console_changes),
             is_compared: self.player.what_if.read_untracked().pair.is_some(),
         }
+    }
+}
+
+/// Returns the notice after a download, given the part that the file lacks.
+fn download_notice(omission: Option<SaveError>) -> String {
+    match omission {
+        Some(SaveError::OnlyCode) => {
+            "The program's run is too long for a file too, so the file has only its code.".to_owned()
+        }
+        Some(SaveError::Files { names, .. }) => format!("The download has no room for {names}."),
+        Some(_) => "The download has only a part of the console's history.".to_owned(),
+        None => "To open the file later, go to any Windtunnel playground and choose Saved work from the \
+                 ⋯ menu."
+            .to_owned(),
     }
 }

@@ -79,6 +79,7 @@ pub(crate) static BINDINGS: &[Binding] = &[
     key("End", "End", "To the end", Command(PlayerCommand::Last)),
     key(".", ".", "Play or pause", Command(PlayerCommand::Toggle)),
     key("z", "Z", "Undo the last action", Command(PlayerCommand::Undo)),
+    key("Shift+z", "Shift Z", "Redo the undone action", Command(PlayerCommand::Redo)),
     key("h", "H", "Show or hide Raft and heartbeats", Command(PlayerCommand::ToggleInner)),
     key("m", "M", "Actions for the selection", KeyAction::Actions),
     key("n", "N", "To the next term or name in the text", KeyAction::NextWord),

@@ -165,13 +165,14 @@ test("dropped files go into an object store, but not into a sealed one or into a
     await expect(page.getByText("This store is sealed: you cannot add files.")).toBeVisible();
   });
 
-  await test.step("a link holds a file by its name only, and says so", async () => {
+  await test.step("a link holds a dropped file by its name only, and says so", async () => {
     await page.getByRole("button", { name: /share/i }).first().click();
+    await expect(page.getByRole("dialog")).toContainText(/leaves out the content of .*card\.bin/);
     const link = await page.getByTestId("share-link").inputValue();
     expect(link.length).toBeLessThan(2_000);
     await page.goto("about:blank");
     await page.goto(link);
-    const told = /Links and saved work cannot contain files\. The content of .*card\.bin .* was replaced/;
+    const told = /The content of .*card\.bin .* was left out of this run/;
     await expect(page.getByText(told).first()).toBeVisible();
   });
 });

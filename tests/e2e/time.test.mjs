@@ -27,7 +27,6 @@ import {
   timeline,
   toBeginning,
   toEnd,
-  undo,
 } from "./support/page.mjs";
 import { appears, drawn } from "./support/wait.mjs";
 
@@ -99,8 +98,8 @@ test("an order is followed forwards and back, by hops, on the timeline and in th
   });
 
   await test.step("one step over an operation goes to its end, and hops lead back and forth", async () => {
-    // A control plays to its end, like a typed line, so the hops begin after an undo.
-    await undo(page);
+    // A control plays to its end, like a typed line, so the hops begin after going back.
+    await toBeginning(page);
     await hopForward(page);
     await playback(page, "the next request is answered");
     expect(await details(page)).toMatch(/checkout gets the ack/);

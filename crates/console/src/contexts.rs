@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use windtunnel_engine::world::{ClientSpec, ClusterId, World};
 
@@ -16,7 +16,8 @@ use super::regions::console_for;
 use super::table::Table;
 
 /// The contexts of a console.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Contexts {
     /// The contexts that were added, by name. Each region is a context, too.
     added: BTreeMap<String, Context>,
@@ -24,8 +25,9 @@ pub(super) struct Contexts {
     previous: Option<String>,
 }
 
-/// Connection settings that `nats context add` has saved.
-#[derive(Debug, Clone, Default, Serialize)]
+/// Connection settings that `nats context add` has saved. Saved work has the same JSON as `--json` prints.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 struct Context {
     name: String,
     description: String,

@@ -28,6 +28,11 @@ impl LineHistory {
         }
     }
 
+    /// Returns the lines, oldest first.
+    pub fn lines(&self) -> &[String] {
+        &self.lines
+    }
+
     /// Moves to the line before the one shown and returns it; `current` is the text in the input now. Nothing
     /// if there is no older one.
     pub fn up(&mut self, current: &str) -> Option<&str> {

@@ -75,7 +75,7 @@ pub use parse::{Parsed, parse};
 pub use question::Question;
 pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
 pub use runnable::{TextPart, split_commands};
-pub use session::{Session, Submission, command_for};
+pub use session::{Session, SessionSettings, Submission, command_for};
 pub use suggest::nearest;
 pub use terminal::Terminal;
 pub use usage::{UsageError, UsageHint};

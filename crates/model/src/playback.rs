@@ -47,6 +47,8 @@ pub struct PlaybackView {
     pub step: Option<String>,
     /// True if there is something to undo.
     pub can_undo: bool,
+    /// True if there is something to redo.
+    pub can_redo: bool,
     /// How fast virtual time passes.
     pub pace: Pace,
     /// The marks on the timeline, in order.

@@ -18,6 +18,7 @@ use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_menus::table::MenuAction;
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_player::drawer::DrawerTab;
+use windtunnel_player::saved::SharedRun;
 use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_query::Entity;
@@ -163,8 +164,18 @@ impl PlayerHandle {
         })
     }
 
-    /// Returns a link to the current moment.
-    pub(crate) fn share_link(self) -> SavedRun {
+    /// Returns a link to the current moment, without the contents of dropped files.
+    pub(crate) fn share_link(self) -> SharedRun {
+        SharedRun::new(self.run_to_moment(), |file| self.is_dropped(file))
+    }
+
+    /// Returns whether a file has content from the user's disk, in their own run or in a what-if.
+    pub(crate) fn is_dropped(self, file: &File) -> bool {
+        self.with_own_player(|own| own.is_dropped(file)) || self.query(|it| it.is_dropped(file))
+    }
+
+    /// Returns the run up to the current moment, without the contents of any files.
+    pub(crate) fn run_to_moment(self) -> SavedRun {
         let link_to_this_run = || self.state.with_value(|state| state.player.playback().link());
         self.pair_link()
             .map_or_else(link_to_this_run, |link| link.without_program_run_if_over(Limits::LINK))
@@ -260,6 +271,7 @@ fn confirmation(command: &PlayerCommand, model: &ViewModel) -> Option<&'static s
         PlayerCommand::Toggle if model.playback.playing => Some("Paused."),
         PlayerCommand::Toggle if model.playback.can_play() => Some("Playing."),
         PlayerCommand::Undo if model.playback.can_undo => Some("Undone."),
+        PlayerCommand::Redo if model.playback.can_redo => Some("Redone."),
         _ => None,
     }
 }

@@ -213,6 +213,6 @@ impl Loader {
     }
 
     fn current_work(self) -> Option<SavedWork> {
-        self.autosave.capture(&self.autosave.session()?, Limits::FILE).ok()
+        Some(self.autosave.capture(&self.autosave.session()?, Limits::FILE).ok()?.work)
     }
 }

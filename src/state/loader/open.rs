@@ -85,9 +85,11 @@ impl Loader {
                 Some(opened) => Ok(opened),
                 None => {
                     async {
-                        opener
-                            .open(SessionSource::from_saved(work.decode_run()?, lesson.clone()))
-                            .await
+                        let run = work.decode_run()?;
+                        let source = SessionSource::from_saved(run.clone(), lesson.clone());
+                        let mut opened = opener.open(source).await?;
+                        opened.player.restore_console(&work.console, &run);
+                        Ok(opened)
                     }
                     .await
                 }

@@ -47,7 +47,10 @@ pub(crate) fn act_randomly(learner: &mut Learner, rng: &mut Rng) {
         11 => PlayerCommand::HopForward,
         12 => PlayerCommand::Toggle,
         13 => PlayerCommand::RunToIdle,
-        14 => PlayerCommand::Undo,
+        14 => {
+            learner.dispatch(PlayerCommand::Undo);
+            pick(rng, [PlayerCommand::Redo, PlayerCommand::Pause]).unwrap()
+        }
         15 => PlayerCommand::Select(Some(Entity::Message { cluster, stream, seq: 1 })),
         16 => {
             use LessonCommand::{Again, Back, GoTo, Return};

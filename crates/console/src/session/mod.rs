@@ -10,6 +10,7 @@
 //! removes the lines that were typed later (`submit` calls it by itself), and a clone can be kept for the old
 //! branch.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::{Download, File, ObjectResult};
@@ -21,9 +22,11 @@ mod commands;
 mod context;
 mod progress;
 mod run;
+mod settings;
 mod terminal;
 
 pub use commands::command_for;
+pub use settings::SessionSettings;
 pub(super) use terminal::{EntryLabel, base_name, new_file};
 
 use super::complete::{Completion, complete};
@@ -43,6 +46,8 @@ pub struct Session {
     client: String,
     entries: Vec<ConsoleEntry>,
     files: Vec<Arc<File>>,
+    /// The digests of the files that came from the user's disk, and of those that were made by appending one.
+    dropped: BTreeSet<String>,
     /// The condition of the last `until` line, until the caller takes it.
     awaited: Option<String>,
     /// The work that the line being entered did before its earlier questions. `None` unless a person who can
@@ -67,6 +72,7 @@ impl Session {
             client: client.to_owned(),
             entries: Vec::new(),
             files: Vec::new(),
+            dropped: BTreeSet::new(),
             awaited: None,
             earlier: None,
             contexts: Contexts::default(),
@@ -111,6 +117,17 @@ impl Session {
     pub fn add_file(&mut self, file: Arc<File>) {
         self.files.retain(|known| known.name != file.name);
         self.files.push(file);
+    }
+
+    /// Adds a file from the user's disk, whose content a share link omits unless the user asks for it.
+    pub fn add_dropped_file(&mut self, file: Arc<File>) {
+        self.dropped.insert(file.digest.clone());
+        self.add_file(file);
+    }
+
+    /// Returns whether a file, under any name, has content from the user's disk.
+    pub fn is_dropped(&self, file: &File) -> bool {
+        self.dropped.contains(&file.digest)
     }
 
     /// Returns the object that a line downloaded, if any.

@@ -67,7 +67,7 @@ impl Session {
     }
 
     /// Returns the files that lines can name.
-    pub(crate) fn files(&self) -> impl Iterator<Item = &Arc<File>> {
+    pub fn files(&self) -> impl Iterator<Item = &Arc<File>> {
         self.files.iter()
     }
 
@@ -95,9 +95,8 @@ impl Session {
 
     /// Writes a file for an entry that has ended, and says so in its output.
     pub(crate) fn write(&mut self, index: usize, path: &str, appends: bool, new: &[u8]) {
-        let old =
-            if appends { self.file(path).and_then(|file| file.bytes.as_deref()) } else { None };
-        let old = old.unwrap_or_default();
+        let old_file = if appends { self.file(path) } else { None };
+        let old = old_file.and_then(|file| file.bytes.as_deref()).unwrap_or_default();
         let earlier: u64 =
             self.entries.iter().filter_map(|it| Some(it.written.as_ref()?.size)).sum();
         let name = base_name(path);
@@ -109,6 +108,13 @@ impl Session {
             ))
         } else {
             let file = written.insert(new_file(name, [old, new].concat()));
+            // Appending gives a dropped file another digest, but its content is still private.
+            let is_dropped = |old: &Arc<File>| {
+                self.is_dropped(old) || self.is_dropped(&new_file("", new.to_vec()))
+            };
+            if old_file.is_some_and(is_dropped) {
+                self.dropped.insert(file.digest.clone());
+            }
             self.add_file(Arc::clone(file));
             Line::hint(format!(
                 "Saved as {} ({}), for later commands.",

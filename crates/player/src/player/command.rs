@@ -136,8 +136,11 @@ pub enum PlayerCommand {
     FoldLanes(ClusterId, bool),
     /// Switches to another branch.
     SwitchBranch(BranchId),
-    /// Returns to the branch and moment before the last input, fork or switch.
+    /// Returns to the branch and moment before the last input, fork or switch. Playing on does not repeat
+    /// that input.
     Undo,
+    /// Returns to the branch and moment that the last `Undo` has left.
+    Redo,
     /// Shows more rows of a list that the inspector shortens at first.
     MoreRows,
     /// Switches between the views of a bucket or an object store: as such, or as a plain stream.

@@ -52,6 +52,7 @@ use runner::modes::Mode;
 use timeline::Timeline;
 
 pub use caption::{CaptionKind, HarmNews};
+pub(crate) use console::saved as saved_console;
 pub use playback::Playback;
 pub(crate) use playback::action_state::ActionState;
 pub(crate) use programs::describe_library_change;

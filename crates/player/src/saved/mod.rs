@@ -1,11 +1,18 @@
 //! What the browser keeps between visits, and the rules for changing it. The page only stores it, as JSON.
 
+mod capture;
+mod entries;
 mod programs;
 mod progress;
 mod work;
 
+use std::mem::discriminant;
+
 use windtunnel_lesson::saved_run::FormatError;
 
+pub use crate::player::saved_console::{SavedConsole, TranscriptEntry};
+pub use capture::{Capture, SharedRun};
+pub use entries::{EarlierEntries, StoredEntry};
 pub use programs::{ProgramDraft, ProgramDrafts};
 pub use progress::{CourseProgress, LessonProgress};
 pub use work::{CUSTOM_TITLE, SavedWork, Stamp, WorkLabel};
@@ -32,9 +39,23 @@ pub enum SaveError {
     /// The comparison of two runs is too large, or the browser has refused it.
     #[error("This comparison cannot be saved. After a reload, choose the what-if again.")]
     WhatIf,
-    /// The run is saved, but not the contents of the user's own files in it.
-    #[error("Your file is not saved with your work. After a reload, random bytes take its place.")]
-    Files,
+    /// The run is saved, but not the contents of some of the user's files.
+    #[error(
+        "There is no room for {names} in your saved work{}. After a reload, the console no longer has \
+         such a file, and an object made from it has random bytes.",
+        if *fits_download { ", but there is in a download" } else { "" }
+    )]
+    Files {
+        /// The names of the files, as a phrase.
+        names: String,
+        /// True if a download has room for all of those files.
+        fits_download: bool,
+    },
+    /// The run is saved, but not all of the console's history.
+    #[error(
+        "The console's history is too long to save. A reload loses its longest or oldest commands."
+    )]
+    History,
     /// The state of an embed has no room for the user's actions.
     #[error(
         "You have done more than this page can save. If you leave it, your actions will be lost."
@@ -46,8 +67,16 @@ pub enum SaveError {
 }
 
 impl SaveError {
+    /// Returns whether a user who has dismissed `dismissed` knows of this problem too. Another file is news.
+    pub fn repeats(&self, dismissed: &Self) -> bool {
+        match self {
+            Self::Files { .. } => self == dismissed,
+            _ => discriminant(self) == discriminant(dismissed),
+        }
+    }
+
     /// Returns whether a download would keep what is not saved.
     pub const fn offers_download(&self) -> bool {
-        !matches!(self, Self::WhatIf | Self::Files)
+        !matches!(self, Self::WhatIf | Self::Files { fits_download: false, .. })
     }
 }

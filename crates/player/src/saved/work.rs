@@ -1,5 +1,5 @@
-//! A piece of the user's work: a run with its programs and panels. A tab keeps it for a reload, the browser
-//! for another day, and a file for anywhere else.
+//! A piece of the user's work: a run with its console, programs and panels. A tab keeps it for a reload, the
+//! browser for another day, and a file for anywhere else.
 //!
 //! In the browser, each piece has an entry of its own. Only the user's action creates one, only the tab that
 //! continues it changes it, and only the user deletes it. So no link can replace or evict any.
@@ -9,9 +9,8 @@ use windtunnel_engine::kernel::Digest;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 use windtunnel_lesson::{Lesson, page, saved_run};
-use windtunnel_query::stores::files;
 
-use super::{ProgramDrafts, SaveError};
+use super::{ProgramDrafts, SavedConsole};
 use crate::drawer::OpenPanels;
 use crate::host::PreparedContent;
 
@@ -38,6 +37,9 @@ pub struct SavedWork {
     pub streams: Vec<String>,
     /// The code in the tab *Program*.
     pub programs: ProgramDrafts,
+    /// The console's history, transcript, contexts and files.
+    #[serde(default)]
+    pub console: SavedConsole,
     /// The drawer's open tab and its height.
     pub panels: OpenPanels,
     /// The id of the selected thing.
@@ -83,8 +85,9 @@ impl WorkLabel {
                 let json = serde_json::to_string(topology).unwrap_or_default();
                 Self { key: digest(0, &json), ..label }
             }
-            PreparedContent::Link(link) => {
-                Self { key: digest(0, &link.encode()), is_from_link: true, ..label }
+            // Another version would encode the same run as another text.
+            PreparedContent::Link(_, text) => {
+                Self { key: digest(0, text), is_from_link: true, ..label }
             }
             PreparedContent::Markdown(text, _) => {
                 let key = digest(lesson.map_or(0, |lesson| lesson.outline), title);
@@ -118,6 +121,7 @@ impl SavedWork {
         let work: Self =
             serde_json::from_str(json).map_err(|_| FormatError::Unknown.to_string())?;
         work.decode_run().map_err(|why| why.to_string())?;
+        work.console.check_size()?;
         if work.programs.all.len() > MAX_DRAFTS {
             return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
         }
@@ -192,21 +196,6 @@ impl SavedWork {
             .check_length(&serde_json::to_string(&self.programs).unwrap_or_default())?)
     }
 
-    /// Checks that its run holds all that the user has done.
-    ///
-    /// # Errors
-    /// The part that is left out.
-    pub fn check_complete(&self) -> Result<(), SaveError> {
-        let run = self.decode_run()?;
-        if run.has_only_code {
-            return Err(SaveError::OnlyCode);
-        }
-        if files::describe_missing(run.inputs().iter().map(|logged| &logged.input)).is_some() {
-            return Err(SaveError::Files);
-        }
-        Ok(())
-    }
-
     /// Returns the stamp with which to write it to the browser; none if it must not be written. `stored` is
     /// what its entry holds now, and `new` the stamp of a new entry.
     pub fn next_stamp(&self, stored: Option<Self>, new: Stamp) -> Option<Stamp> {
@@ -240,7 +229,7 @@ impl SavedWork {
     pub fn address(content: &PreparedContent) -> String {
         match content {
             PreparedContent::File(file) => page::for_lesson(file),
-            PreparedContent::Link(_) | PreparedContent::World(_) => page::EMBED.to_owned(),
+            PreparedContent::Link(..) | PreparedContent::World(_) => page::EMBED.to_owned(),
             PreparedContent::Markdown(text, _) => {
                 format!("./{}", saved_run::link::encode(text, 0))
             }
@@ -342,7 +331,7 @@ mod tests {
 
     #[test]
     fn every_file_in_an_unknown_format_gets_the_same_message() {
-        let other_version = SavedWork { run: "7.AAAA".to_owned(), ..SavedWork::default() };
+        let other_version = SavedWork { run: "8.AAAA".to_owned(), ..SavedWork::default() };
         let other_version = serde_json::to_string(&other_version).unwrap();
         for text in ["", "{}", "[]", r#"{"link":"5.AAAA"}"#, &other_version] {
             assert_eq!(SavedWork::from_file(text), Err(FormatError::Unknown.to_string()), "{text}");

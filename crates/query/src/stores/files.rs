@@ -203,7 +203,7 @@ pub fn describe_missing<'a>(inputs: impl Iterator<Item = &'a Input>) -> Option<S
         return None;
     }
     Some(format!(
-        "Links and saved work cannot contain files. The content of {} was replaced with random bytes.",
+        "The content of {} was left out of this run, so random bytes take its place.",
         descriptions.join(" and ")
     ))
 }

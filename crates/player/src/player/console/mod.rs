@@ -4,10 +4,12 @@
 //! The [`Console`] owns what is the same on all branches; the lines and their output belong to a branch of
 //! the timeline. It starts commands, but never decides how their effects are played.
 
+pub(crate) mod saved;
+
 use std::sync::Arc;
 
 use windtunnel_console::Drive;
-use windtunnel_console::{LineHistory, Session, Terminal};
+use windtunnel_console::{ConsoleEntry, LineHistory, Output, Session, Terminal, abridged};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Input;
 use windtunnel_model::{Caption, CaptionSpan};
@@ -17,6 +19,7 @@ use crate::player::playback::Playback;
 use crate::player::runner::Runner;
 use crate::player::runner::modes::Mode;
 use crate::player::timeline::Timeline;
+use saved::{TranscriptEntry, recent_transcript};
 
 /// A line that has started, but has not reached the world yet.
 #[derive(Debug)]
@@ -36,6 +39,61 @@ pub(super) struct Console {
     terminal: Terminal,
     /// True if the terminal's latest command has applied inputs to the world.
     awaits_effects: bool,
+    /// The transcript of saved work that was restored. The lines of the timeline follow it.
+    restored: Vec<TranscriptEntry>,
+    /// The number of lines and files that the user has given to the console.
+    changes: u64,
+}
+
+/// Saving and restoring.
+impl Console {
+    pub(super) const fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    /// Notes that there is something new to save, even if the world gets no input.
+    pub(super) const fn note_change(&mut self) {
+        self.changes += 1;
+    }
+
+    /// Returns the lines that the user can recall, oldest first.
+    pub(super) fn history(&self) -> &[String] {
+        self.lines.lines()
+    }
+
+    pub(super) fn restored_transcript(&self) -> &[TranscriptEntry] {
+        &self.restored
+    }
+
+    /// Returns the end of the transcript, with the output that each line has at the end of its branch.
+    pub(super) fn transcript(&self, timeline: &Timeline) -> Vec<TranscriptEntry> {
+        // The replay of a presentation prints its lines again.
+        if timeline.presentation().is_some() {
+            return self.restored.clone();
+        }
+        let (console, world) = (timeline.console(), timeline.history().head());
+        let typed = console.entries().iter().rev();
+        let typed = typed.map(|entry| as_plain_text(entry, console.render(entry, world)));
+        recent_transcript(typed.chain(self.restored.iter().rev().cloned()))
+    }
+
+    /// Replaces the history, and the transcript above the lines of the timeline.
+    pub(super) fn restore(&mut self, history: &[String], transcript: &[TranscriptEntry]) {
+        self.lines = LineHistory::default();
+        for line in history {
+            self.lines.push(line);
+        }
+        self.restored = recent_transcript(transcript.iter().rev().cloned());
+    }
+}
+
+fn as_plain_text(entry: &ConsoleEntry, output: Output) -> TranscriptEntry {
+    let typed = match entry.prompt() {
+        (_, "") => String::new(),
+        (_, line) if entry.is_answer => format!("? {line}"),
+        (client, line) => format!("{client}> {line}"),
+    };
+    TranscriptEntry { typed, output: Output { lines: abridged(output.lines), ..output }.text() }
 }
 
 impl Console {
@@ -90,6 +148,7 @@ impl Console {
 
     /// Starts a complete line, which asks no questions.
     pub(super) fn start_line(&mut self, line: &str, timeline: &Timeline) -> StartedLine {
+        self.note_change();
         self.lines.push(line);
         let mut console = timeline.console().clone();
         let inputs = console.enter(line, timeline.world());
@@ -98,6 +157,7 @@ impl Console {
 
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
     pub(super) fn type_text(&mut self, text: &str, timeline: &mut Timeline) {
+        self.note_change();
         let (console, world) = timeline.console_mut();
         self.terminal.poll(console, world);
         if self.terminal.type_text(text, console, world) {
@@ -130,6 +190,7 @@ impl Console {
         if !self.terminal.is_ready() {
             return None;
         }
+        self.note_change();
         let line = self.start_in_copy(timeline);
         self.awaits_effects = !line.inputs.is_empty();
         Some(line)

@@ -1,13 +1,18 @@
-//! The commands of the console: its lines become actions, whose effects are played.
+//! The commands of the console: its lines become actions, whose effects are played. Saved work reads and
+//! restores its state here.
 
 use std::sync::Arc;
 
+use windtunnel_console::SessionSettings;
 use windtunnel_engine::client::object::File;
+use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::saved_run::SavedRun;
 
 use super::actions::Action;
 use crate::player::Player;
 use crate::player::command::{PlayerCommand, Request};
 use crate::player::console::StartedLine;
+use crate::player::console::saved::{SavedConsole, TranscriptEntry, fitting_history};
 
 impl Player {
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
@@ -63,5 +68,51 @@ impl Player {
         } else {
             self.act(Action::Line(StartedLine { console, inputs }));
         }
+    }
+}
+
+/// The console as a part of saved work.
+impl Player {
+    /// Gives the console the state that was saved with `run`, after that run was opened.
+    pub fn restore_console(&mut self, saved: &SavedConsole, run: &SavedRun) {
+        self.console.restore(&fitting_history(&saved.history, Limits::FILE), &saved.transcript);
+        let files = saved.files_in(run);
+        self.playback.timeline.restore_consoles(&saved.settings, &files);
+        for file in files {
+            if self.is_dropped(&file) {
+                self.programs.add_file(file);
+            }
+        }
+    }
+
+    /// Returns the transcript that [`Self::restore_console`] has restored.
+    pub fn restored_transcript(&self) -> &[TranscriptEntry] {
+        self.console.restored_transcript()
+    }
+
+    /// Returns a number that grows with each line and each file that the user gives to the console.
+    pub const fn console_changes(&self) -> u64 {
+        self.console.changes()
+    }
+
+    /// Returns whether a file has content from the user's disk, and was not just written in the console.
+    pub fn is_dropped(&self, file: &File) -> bool {
+        self.playback.timeline.is_dropped(file)
+    }
+
+    pub(crate) fn console_history(&self) -> &[String] {
+        self.console.history()
+    }
+
+    pub(crate) fn console_transcript(&self) -> Vec<TranscriptEntry> {
+        self.console.transcript(&self.playback.timeline)
+    }
+
+    pub(crate) fn console_settings(&self) -> SessionSettings {
+        self.playback.timeline.console().settings()
+    }
+
+    pub(crate) fn console_files(&self) -> impl Iterator<Item = &Arc<File>> {
+        self.playback.timeline.console().files()
     }
 }

@@ -135,7 +135,7 @@ impl Player {
         }
         let Some(branch) = playback.lesson.branch() else { return };
         let left = playback.undo.left_at(branch);
-        playback.undo.push(UndoEntry::here(&playback.timeline));
+        playback.undo.push(UndoEntry::leaving(&playback.timeline));
         let left = left.filter(|left| playback.lesson.resume_reading(*left));
         self.go_back_with_notice(|player| match left {
             Some(left) => player.runner.go_in_lesson(left, &mut player.playback),
@@ -223,7 +223,7 @@ impl Player {
         action: impl FnOnce(&mut Self) + 'static,
     ) {
         let Some((step, last_entry)) = self.playback.lesson.last_progress(log_len) else { return };
-        let undo = UndoEntry { cursor: left, ..UndoEntry::here(&self.playback.timeline) };
+        let undo = UndoEntry { cursor: left, ..UndoEntry::leaving(&self.playback.timeline) };
         let learner_world = last_entry.world.clone();
         self.skip_to(step, last_entry.event.clone(), move |player| {
             player.playback.lesson.explain_switch(&learner_world, player.playback.timeline.world());

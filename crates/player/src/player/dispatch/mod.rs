@@ -175,6 +175,7 @@ impl Player {
             PlayerCommand::AddFile(file) => {
                 timeline.add_file(&file);
                 self.programs.add_file(file);
+                self.console.note_change();
             }
             PlayerCommand::Program(command) => self.execute_program_command(command),
             PlayerCommand::Interrupt => self.interrupt(),
@@ -186,6 +187,7 @@ impl Player {
                 self.runner.switch_branch(branch, &mut self.playback)
             }
             PlayerCommand::Undo => self.runner.undo(&mut self.playback),
+            PlayerCommand::Redo => self.runner.redo(&mut self.playback),
             PlayerCommand::MoreRows => view.show_more_rows(),
             PlayerCommand::Select(entity) => self.select(entity),
             PlayerCommand::SwitchView(stream) => view.switch_view(stream),

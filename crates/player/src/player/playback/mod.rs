@@ -249,14 +249,15 @@ impl Playback {
         if !self.lesson.accept_input(&self.timeline, is_rest_unseen) {
             self.leave_lesson();
         }
-        self.undo.push(UndoEntry::here(&self.timeline));
         if self.timeline.at_head() && !self.timeline.is_on_presentation() {
-            return;
+            return self.undo.push(UndoEntry::here(&self.timeline));
         }
         let previous_branch = self.timeline.branch();
         if is_rest_unseen {
+            self.undo.push(UndoEntry::here(&self.timeline));
             self.timeline.cut();
         } else {
+            self.undo.push(UndoEntry::leaving(&self.timeline));
             self.timeline.fork();
         }
         self.presses.continue_on_fork(previous_branch, &self.timeline);
@@ -272,7 +273,7 @@ impl Playback {
 
     /// Starts a branch beside the lesson's.
     pub(super) fn leave_lesson(&mut self) {
-        self.undo.push(UndoEntry::here(&self.timeline));
+        self.undo.push(UndoEntry::leaving(&self.timeline));
         self.flush_moments();
         self.lesson.leave(&mut self.timeline);
     }
@@ -288,7 +289,7 @@ impl Playback {
     /// Remembers this moment for undo, before the lesson takes another branch.
     pub(super) fn remember_lesson(&mut self) {
         let lesson = self.lesson.snapshot();
-        self.undo.push(UndoEntry { lesson, ..UndoEntry::here(&self.timeline) });
+        self.undo.push(UndoEntry { lesson, ..UndoEntry::leaving(&self.timeline) });
     }
 
     /// Cancels the publishes of a burst that is under way. Otherwise they would resume as soon as the next

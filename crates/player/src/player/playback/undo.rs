@@ -1,9 +1,13 @@
-//! The moments to which *Undo* leads back.
+//! The moments to which *Undo* and *Redo* lead.
+//!
+//! Undoing an input forks its branch just before it. So neither playing on nor saving finds the input, while
+//! the old branch keeps it for *Redo*.
 
 use windtunnel_captions::describe_input;
 use windtunnel_engine::kernel::BranchId;
 use windtunnel_query::apps::calls::is_lookup;
 
+use super::Playback;
 use crate::player::lessons::ActiveLesson;
 use crate::player::timeline::{Cursor, Timeline};
 
@@ -17,13 +21,32 @@ pub(crate) struct UndoEntry {
     pub(crate) cursor: Cursor,
     /// The former state of the lesson, if it has taken another branch since.
     pub(crate) lesson: Option<ActiveLesson>,
+    /// True if the action that is to be undone follows `cursor` on `branch` itself.
+    pub(crate) precedes_action: bool,
 }
 
 impl UndoEntry {
-    /// Creates an entry for the current moment.
+    /// Creates an entry for the current moment, before an input on the current branch.
     pub(crate) fn here(timeline: &Timeline) -> Self {
-        Self { branch: timeline.branch(), cursor: timeline.cursor(), lesson: None }
+        Self { precedes_action: true, ..Self::leaving(timeline) }
     }
+
+    /// Creates an entry for the current moment, before a change to another branch.
+    pub(crate) fn leaving(timeline: &Timeline) -> Self {
+        let (branch, cursor) = (timeline.branch(), timeline.cursor());
+        Self { branch, cursor, lesson: None, precedes_action: false }
+    }
+}
+
+/// An undo that can be reversed.
+#[derive(Debug)]
+struct RedoEntry {
+    /// The entry that the undo has used.
+    undone: UndoEntry,
+    /// The moment and the lesson that the undo has left.
+    left: UndoEntry,
+    /// The branch that the undo has started, if any.
+    fork: Option<BranchId>,
 }
 
 /// The moments that were left, the latest last.
@@ -32,6 +55,10 @@ pub(crate) struct UndoStack {
     entries: Vec<UndoEntry>,
     /// The position to which the last undo has led, and a sentence about the input that it took back.
     undone: Option<(u64, String)>,
+    /// The undos since the last action, the latest last.
+    redo: Vec<RedoEntry>,
+    /// All branches that an undo has started.
+    forks: Vec<BranchId>,
 }
 
 impl UndoStack {
@@ -39,8 +66,23 @@ impl UndoStack {
         self.entries.is_empty()
     }
 
+    pub(crate) const fn can_redo(&self) -> bool {
+        !self.redo.is_empty()
+    }
+
+    /// Returns whether an undo has started this branch.
+    pub(crate) fn has_forked(&self, branch: BranchId) -> bool {
+        self.forks.contains(&branch)
+    }
+
+    /// Makes the earlier undos final.
+    pub(crate) fn forget_redo(&mut self) {
+        self.redo.clear();
+    }
+
     pub(crate) fn push(&mut self, entry: UndoEntry) {
         self.undone = None;
+        self.forget_redo();
         self.entries.push(entry);
         if self.entries.len() > MAX_ENTRIES {
             self.entries.remove(0);
@@ -86,6 +128,49 @@ impl UndoStack {
     /// Returns the moment at which a branch was left last.
     pub(crate) fn left_at(&self, branch: BranchId) -> Option<Cursor> {
         self.entries.iter().rfind(|entry| entry.branch == branch).map(|entry| entry.cursor)
+    }
+
+    /// Lets the entries on the branch `from` lead to the same moments on the branch `to`.
+    fn move_entries(&mut self, from: BranchId, to: BranchId) {
+        for entry in &mut self.entries {
+            if entry.branch == from {
+                entry.branch = to;
+            }
+        }
+    }
+}
+
+impl Playback {
+    /// Ends an undo that has led from `left` to the moment of `undone`, where the cursor must be.
+    pub(crate) fn complete_undo(&mut self, undone: UndoEntry, left: UndoEntry) {
+        let has_later_inputs =
+            self.inputs().last().is_some_and(|last| last.position >= undone.cursor.position);
+        let mut fork = None;
+        if undone.precedes_action && has_later_inputs {
+            self.timeline.fork();
+            self.lesson.take_back(&self.timeline, undone.branch);
+            let branch = *fork.insert(self.timeline.branch());
+            self.undo.forks.push(branch);
+            // An earlier entry must not lead back to the branch that still has the undone input.
+            self.undo.move_entries(undone.branch, branch);
+        }
+        self.undo.redo.push(RedoEntry { undone, left, fork });
+    }
+
+    /// Reverses the last undo, except that the cursor stays. Returns the branch and the moment to go to.
+    pub(crate) fn begin_redo(&mut self) -> Option<(BranchId, Cursor)> {
+        let RedoEntry { undone, left, fork } = self.undo.redo.pop()?;
+        if let Some(fork) = fork {
+            self.undo.move_entries(fork, undone.branch);
+            self.timeline.copy_console_settings(fork, left.branch);
+        }
+        self.undo.undone = None;
+        self.undo.entries.push(undone);
+        self.presses.clear();
+        if let Some(lesson) = left.lesson {
+            self.lesson.restore(lesson);
+        }
+        Some((left.branch, left.cursor))
     }
 }
 

@@ -1,5 +1,5 @@
-//! Moves of the cursor to known moments, without highlights: by steps and hops, to other branches, and back
-//! by undo.
+//! Moves of the cursor to known moments, without highlights: by steps and hops, to other branches, and by
+//! undo and redo.
 
 use windtunnel_engine::kernel::BranchId;
 
@@ -54,7 +54,7 @@ impl Runner {
     pub(crate) fn switch_branch(&mut self, branch: BranchId, playback: &mut Playback) {
         let timeline = &playback.timeline;
         if branch != timeline.branch() && branch.0 < timeline.history().branches().len() {
-            playback.undo.push(UndoEntry::here(timeline));
+            playback.undo.push(UndoEntry::leaving(timeline));
             self.seek_on(branch, Destination::Position(playback.world().position()), playback);
         }
     }
@@ -62,15 +62,31 @@ impl Runner {
     /// Returns to the branch and moment before the last input, fork or switch.
     pub(crate) fn undo(&mut self, playback: &mut Playback) {
         let Some(entry) = playback.undo.pop(&playback.timeline) else { return };
+        let lesson = playback.lesson.snapshot();
+        let left = UndoEntry { lesson, ..UndoEntry::leaving(&playback.timeline) };
         playback.presses.clear();
-        if let Some(lesson) = entry.lesson {
-            playback.lesson.restore(lesson);
+        if let Some(lesson) = &entry.lesson {
+            playback.lesson.restore(lesson.clone());
         }
-        self.seek_on(entry.branch, Destination::Cursor(entry.cursor), playback);
+        self.pause(playback);
+        // Unlike `seek_on`, this is not given up for the next command, which would still find the input.
+        self.go_to(entry.branch, Destination::Cursor(entry.cursor), playback);
+        self.then_own("complete the undo", |_, playback| playback.complete_undo(entry, left));
+    }
+
+    /// Returns to the branch and moment that the last undo has left.
+    pub(crate) fn redo(&mut self, playback: &mut Playback) {
+        if playback.undo.can_redo() {
+            self.pause(playback);
+        }
+        if let Some((branch, cursor)) = playback.begin_redo() {
+            self.go_to(branch, Destination::Cursor(cursor), playback);
+        }
     }
 
     /// Undoes what was tried out beside a presentation.
     pub(crate) fn return_to_presentation(&mut self, playback: &mut Playback) {
+        playback.undo.forget_redo();
         let mut entries = std::iter::from_fn(|| playback.undo.pop(&playback.timeline));
         if let Some(left) =
             entries.find(|entry| Some(entry.branch) == playback.timeline.presentation())

@@ -15,7 +15,7 @@ mod turns;
 
 use std::sync::Arc;
 
-use windtunnel_console::Session;
+use windtunnel_console::{Session, SessionSettings};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::{BranchId, LoggedInput, ProcId, Time};
 use windtunnel_engine::world::{
@@ -55,6 +55,10 @@ struct BranchState {
     left_at: Time,
     /// The memory that it shares with the branch that it has left, in bytes.
     shared_memory: u64,
+    /// The time at which it left its parent branch.
+    forked_at: Time,
+    /// The positions of the inputs that came after all steps of their instant, in order.
+    untied_inputs: Vec<u64>,
 }
 
 impl BranchState {
@@ -70,6 +74,8 @@ impl BranchState {
             samples: samples::Samples::default(),
             left_at: Time::default(),
             shared_memory: 0,
+            forked_at: Time::default(),
+            untied_inputs: Vec::new(),
         }
     }
 
@@ -81,7 +87,15 @@ impl BranchState {
         fork.moments.truncate(end);
         fork.presses.truncate(end);
         fork.samples.truncate(end);
+        fork.untied_inputs.retain(|input| *input < position);
         fork
+    }
+
+    fn restore_console(&mut self, settings: &SessionSettings, files: &[Arc<File>], world: &World) {
+        self.console.restore_settings(settings.clone(), world);
+        for file in files {
+            self.console.add_file(Arc::clone(file));
+        }
     }
 }
 
@@ -196,6 +210,17 @@ impl Timeline {
     /// Returns the inputs of the current branch that lead to a position.
     pub(super) fn inputs_before(&self, position: u64) -> &[LoggedInput<Input>] {
         &self.inputs()[..self.inputs().partition_point(|logged| logged.position < position)]
+    }
+
+    /// Returns the positions of a branch's inputs that came after all steps of their instant.
+    pub(super) fn untied_inputs(&self, branch: BranchId) -> &[u64] {
+        self.branches.get(branch.0).map_or(&[], |state| &state.untied_inputs)
+    }
+
+    /// Returns the branch that a branch has left, and the moment at which it did.
+    pub(super) fn parent_of(&self, branch: BranchId) -> Option<(BranchId, Cursor)> {
+        let (parent, position) = self.history.branches().get(branch.0)?.parent?;
+        Some((parent, Cursor { position, at: self.branches.get(branch.0)?.forked_at }))
     }
 
     /// Returns the last input of the current branch that is not a worker's reply.
@@ -330,8 +355,13 @@ impl Timeline {
         let before = self.branch();
         let left = self.cursor();
         let memory = self.world().memory();
+        // In the past, `next_at` may be that of a recorded input, which says nothing of the steps before it.
+        let is_untied = self.at_head() && self.history.next_at() != Some(left.at);
         self.history.apply_input(input);
         self.copy_state(before, left, memory);
+        if is_untied {
+            self.state_mut().untied_inputs.push(left.position);
+        }
         // More time may have passed at this position before the user went back to it.
         self.state_mut().samples.forget_values_after(left.at);
         self.state_mut().left_at = left.at;
@@ -382,11 +412,30 @@ impl Timeline {
         }
     }
 
-    /// Gives the consoles of all branches a file that their lines can name.
+    /// Gives the consoles of all branches a file from the user's disk, which their lines can name.
     pub(super) fn add_file(&mut self, file: &Arc<File>) {
         for branch in &mut self.branches {
-            branch.console.add_file(Arc::clone(file));
+            branch.console.add_dropped_file(Arc::clone(file));
         }
+    }
+
+    /// Returns whether a file has content from the user's disk.
+    pub(super) fn is_dropped(&self, file: &File) -> bool {
+        self.branches.iter().any(|branch| branch.console.is_dropped(file))
+    }
+
+    /// Gives the consoles of all branches these settings and files.
+    pub(super) fn restore_consoles(&mut self, settings: &SessionSettings, files: &[Arc<File>]) {
+        for branch in &mut self.branches {
+            branch.restore_console(settings, files, self.history.head());
+        }
+    }
+
+    /// Gives the console of the branch `to` the settings and files that the branch `from` has.
+    pub(super) fn copy_console_settings(&mut self, from: BranchId, to: BranchId) {
+        let console = &self.branches[from.0].console;
+        let (settings, files) = (console.settings(), Vec::from_iter(console.files().cloned()));
+        self.branches[to.0].restore_console(&settings, &files, self.history.head());
     }
 
     fn state_mut(&mut self) -> &mut BranchState {
@@ -397,7 +446,8 @@ impl Timeline {
     /// one.
     fn copy_state(&mut self, before: BranchId, left: Cursor, shared_memory: u64) {
         if self.branch() != before {
-            self.branches.push(BranchState { shared_memory, ..self.branches[before.0].fork(left) });
+            let fork = self.branches[before.0].fork(left);
+            self.branches.push(BranchState { shared_memory, forked_at: left.at, ..fork });
             self.forget();
         }
     }

@@ -267,9 +267,10 @@ fn build(
         can_forward: !paused.at_rest,
         step: None,
         can_undo: !playback.undo.is_empty(),
+        can_redo: playback.undo.can_redo(),
         pace: policy.pace,
         events,
-        branches: branches(timeline),
+        branches: branches(playback),
         at_rest: paused.at_rest,
         outlook: wait.and_then(|wait| describe_wait(world, wait)).or(paused.outlook),
         shows_output: is_command_of_presentation(timeline),
@@ -299,25 +300,25 @@ fn is_command_of_presentation(timeline: &Timeline) -> bool {
         && specs.any(|spec| spec.name == *client && spec.role == Role::Console)
 }
 
-fn branches(timeline: &Timeline) -> Vec<BranchInfo> {
-    let branches = timeline.history().branches().iter().enumerate();
-    branches
-        .map(|(n, branch)| {
-            let first = branch.parent.and_then(|(_, position)| {
-                branch
-                    .inputs
-                    .get(branch.inputs.partition_point(|logged| logged.position < position))
-            });
-            BranchInfo {
-                id: BranchId(n),
-                name: match (branch.parent, first) {
-                    (None, _) => "The first run".to_owned(),
-                    (_, None) => "Time passes".to_owned(),
-                    (_, Some(first)) => describe_input(&first.input),
-                },
-                from: first.map(|first| first.at),
-                current: BranchId(n) == timeline.branch(),
-            }
-        })
-        .collect()
+/// Returns the runs that the menu lists.
+fn branches(playback: &Playback) -> Vec<BranchInfo> {
+    let timeline = &playback.timeline;
+    let mut listed = Vec::new();
+    for (n, branch) in timeline.history().branches().iter().enumerate() {
+        let id = BranchId(n);
+        let current = id == timeline.branch();
+        let first = branch.parent.and_then(|(_, position)| {
+            branch.inputs.get(branch.inputs.partition_point(|logged| logged.position < position))
+        });
+        let name = match (branch.parent, first) {
+            (None, _) => "The first run".to_owned(),
+            (_, Some(first)) => describe_input(&first.input),
+            (_, None) if !playback.undo.has_forked(id) => "Time passes".to_owned(),
+            (_, None) if current => "Without the undone action".to_owned(),
+            // Each undo would add a row, although its parent has all of that branch's actions.
+            (_, None) => continue,
+        };
+        listed.push(BranchInfo { id, name, from: first.map(|first| first.at), current });
+    }
+    listed
 }

@@ -1,0 +1,149 @@
+// The console is part of the user's work, a link has dropped files only on request, and Undo lasts.
+
+import { readFileSync } from "node:fs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { expect, test } from "./support/fixtures.mjs";
+import { button, enter, more, open, openTab, output, rest, toEnd, visit } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
+
+const notice = (page) => page.getByTestId("notice");
+const restored = (page) => page.getByTestId("console-restored");
+const lastEntry = (page) => output(page).locator(".console__entry").last();
+
+async function reload(page) {
+  await page.reload();
+  await started(page);
+}
+
+/** Drops a file with this text on the console. */
+async function drop(page, name, text) {
+  await openTab(page, "Console");
+  const dataTransfer = await page.evaluateHandle(
+    (file) => {
+      const data = new DataTransfer();
+      data.items.add(new File([file.text], file.name));
+      return data;
+    },
+    { name, text },
+  );
+  await page.locator(".console").dispatchEvent("drop", { dataTransfer });
+  await expect(lastEntry(page)).toContainText(`${name} is now available`);
+}
+
+/** Clicks a button, and returns the path of the file that it downloads. */
+async function download(page, trigger) {
+  const [file] = await Promise.all([page.waitForEvent("download"), trigger.click()]);
+  return file.path();
+}
+
+/** Returns the content of an object in the store `b`. */
+async function object(page, name) {
+  await enter(page, `nats object get b ${name} -f`);
+  return readFileSync(await download(page, lastEntry(page).getByTestId("console-save")), "utf8");
+}
+
+test("the console outlives a reload, its tab and a download", async ({ page, context }) => {
+  const address = "playground-empty-regions.html";
+  const last = "cat > s.json <<EOF\nmy file\nEOF";
+  const expectConsole = async (tab) => {
+    await openTab(tab, "Console");
+    await expect(restored(tab)).toContainText("Stream EUROPE was created");
+    await enter(tab, "nats stream ls --names");
+    await expect(lastEntry(tab)).toContainText("EUROPE");
+    await enter(tab, "cat s.json");
+    await expect(lastEntry(tab)).toContainText("my file");
+  };
+  const first = await context.newPage();
+  await open(first, address);
+  await enter(first, "nats context select eu-west");
+  await enter(first, "nats stream add EUROPE --subjects eu --defaults");
+  await enter(first, last);
+  await reload(first);
+  await first.locator("#console-input").press("ArrowUp");
+  await expect(first.locator("#console-input")).toHaveValue(last);
+  await expectConsole(first);
+  expect(await accessibilityFindings(first)).toEqual([]);
+  await first.goto("about:blank");
+  await first.close();
+
+  await open(page, address);
+  await button(notice(page), "Continue").click();
+  await expectConsole(page);
+  await more(page, "Saved work");
+  const file = await download(page, button(page, /^Download Empty/));
+
+  await open(page, "playground-mirror.html");
+  await more(page, "Saved work");
+  await page.getByLabel("Open a downloaded file").setInputFiles(file);
+  await expect(page).toHaveURL(/empty-regions/);
+  await expectConsole(page);
+});
+
+test("objects keep their contents, and the page says what is left out", async ({ page, context }) => {
+  await open(page, "playground-empty.html");
+  await drop(page, "diary.txt", "private");
+  for (const line of ["object add b", "echo -n written > note.txt", "object put b note.txt"]) {
+    await enter(page, line);
+  }
+  await enter(page, "object put b diary.txt");
+  await reload(page);
+  expect(await object(page, "diary.txt")).toBe("private");
+
+  await test.step("a link has a dropped file only on request", async () => {
+    await button(page, "Share").click();
+    const dialog = page.getByRole("dialog", { name: "Share" });
+    const link = dialog.getByRole("textbox", { name: "The link" });
+    await expect(dialog).toContainText("leaves out the content of diary.txt");
+    const without = await link.inputValue();
+    await dialog.getByLabel("Include the files from my computer").press("Space");
+    await expect(dialog).not.toContainText("diary.txt");
+    const complete = await link.inputValue();
+    await page.keyboard.press("Escape");
+
+    const recipient = await context.newPage();
+    await visit(recipient, without);
+    await expect(recipient.getByText(/diary\.txt .* was left out/).first()).toBeVisible();
+    expect(await object(recipient, "note.txt")).toBe("written");
+    await expect(restored(recipient)).toHaveCount(0);
+    await recipient.goto("about:blank");
+    await visit(recipient, complete);
+    expect(await object(recipient, "diary.txt")).toBe("private");
+    await recipient.close();
+  });
+
+  await test.step("a file beyond the limit is named at once, and the download has it", async () => {
+    await drop(page, "big.txt", "x".repeat(600_000));
+    await expect(notice(page)).toContainText("no room for big.txt");
+    await button(notice(page), "Dismiss").click();
+    await drop(page, "bigger.txt", "x".repeat(700_000));
+    await expect(notice(page)).toContainText("no room for big.txt and bigger.txt");
+    const file = await download(page, button(notice(page), "Download"));
+    await more(page, "Saved work");
+    await page.getByLabel("Open a downloaded file").setInputFiles(file);
+    await expect(restored(page)).toContainText("big.txt is now available");
+    await enter(page, "ls");
+    await expect(lastEntry(page)).toContainText("big.txt");
+  });
+});
+
+test("neither Play nor a reload repeats an undone action, and Redo does", async ({ page }) => {
+  const bucket = page.locator(".stream-row", { hasText: "KV_config" });
+  await open(page, "playground-key-value.html");
+  await enter(page, "nats kv del config -f");
+  await expect(bucket).toBeHidden();
+  await button(page, "Undo").click();
+  await expect(bucket).toBeVisible();
+  await toEnd(page);
+  await expect(bucket).toBeVisible();
+  await button(page, "Redo").click();
+  await expect(bucket).toBeHidden();
+  await page.keyboard.press("z");
+  await expect(bucket).toBeVisible();
+  await page.keyboard.press("Shift+Z");
+  await expect(bucket).toBeHidden();
+  await button(page, "Undo").click();
+  await rest(page);
+  await reload(page);
+  await toEnd(page);
+  await expect(bucket).toBeVisible();
+});
