@@ -63,7 +63,9 @@ fn play_scenario() -> History {
 /// Returns the share link to the moment that is shown.
 fn link(history: &History) -> String {
     let inputs = &history.branches()[history.current().0].inputs;
-    SavedRun::new(&worlds::one_order(), inputs, history.cursor()).encode()
+    SavedRun::new(&worlds::one_order(), inputs, history.cursor())
+        .with_event_digest(history.cursor())
+        .encode()
 }
 
 #[test]
@@ -73,14 +75,19 @@ fn a_world_is_the_same_everywhere() {
     let stored = stored.best().unwrap().stream.store().last_seq();
     assert!(stored >= 12, "too little happens: {stored}");
     let final_link = link(&history);
-    assert!(final_link == EXPECTED_LINK.trim_end(), "the world ends differently:\n{final_link}");
+    let expected = SavedRun::decode(EXPECTED_LINK.trim_end()).unwrap();
+    let is_same = expected.run() == SavedRun::decode(&final_link).unwrap().run()
+        && expected.is_reproduced_by(history.cursor());
+    assert!(is_same, "the world ends differently:\n{final_link}");
     // After going back and forth, and on from there, it is still the same.
     let first = history.start_position();
     let last = history.end_position();
+    let end_time = history.cursor().now();
     for quarter in [1, 3, 2, 0, 4, 1] {
         history.seek(first + (last - first) * quarter / 4);
     }
     history.seek(last);
+    history.idle_until(end_time);
     assert_eq!(link(&history), final_link);
 }
 

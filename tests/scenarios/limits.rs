@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 use windtunnel_engine::client::{Call, Draft};
-use windtunnel_engine::kernel::{LoggedInput, Span, Time};
+use windtunnel_engine::kernel::{LoggedInput, RecordedMoment, Span, Time};
 use windtunnel_engine::server::{Note, SourcingNote};
 use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 use windtunnel_lesson::saved_run::SavedRun;
@@ -270,7 +270,7 @@ fn an_input_beyond_a_limit_is_refused_and_so_is_its_link() {
         let input: Input = serde_json::from_value(input).unwrap();
         assert_names(&world.try_apply_input(&input).unwrap_err(), limit);
         let inputs = [LoggedInput { position: 0, at: world.now(), input }];
-        let link = SavedRun::up_to(&worlds::one_order(), &inputs, 1);
+        let link = SavedRun::up_to(&worlds::one_order(), &inputs, RecordedMoment::untimed(1));
         assert_names(&SavedRun::decode(&link.encode()).unwrap_err(), limit);
     }
     assert_eq!(world.digest(), digest);
@@ -286,7 +286,7 @@ fn the_names_and_apps_of_a_world_are_limited() {
     }
     assert_names(&world.try_apply_input(&app("more")).unwrap_err(), "at most 200 apps");
     let added = vec![LoggedInput { position: 0, at: world.now(), input: app("a") }; 1_001];
-    let link = SavedRun::up_to(&worlds::one_order(), &added, 1).encode();
+    let link = SavedRun::up_to(&worlds::one_order(), &added, RecordedMoment::untimed(1)).encode();
     assert_names(&SavedRun::decode(&link).unwrap_err(), "at most 1000 added apps");
     topology.clusters[0].domain = Some(deep(65));
     assert_names(&topology.validate().unwrap_err(), TOO_DEEP);
@@ -298,7 +298,7 @@ fn a_link_cannot_have_a_flood_of_operations_in_one_input() {
     let link = SavedRun::up_to(
         &worlds::one_order(),
         &[LoggedInput { position: 0, at: Time::ZERO, input }],
-        1,
+        RecordedMoment::untimed(1),
     );
     assert_names(&SavedRun::decode(&link.encode()).map(drop).unwrap_err(), "at most 65536 bytes");
 }

@@ -146,7 +146,7 @@ async function linkToHour() {
   const [, address, body] = /^(.*#s=\d+\.)(.*)$/.exec(await page.getByTestId("share-link").inputValue());
   await close();
   // An empty digest is not compared with the world.
-  const run = { ...JSON.parse(inflateRawSync(Buffer.from(body, "base64url"))), p: HOUR, d: "" };
+  const run = { ...JSON.parse(inflateRawSync(Buffer.from(body, "base64url"))), p: { p: HOUR }, r: "" };
   return address + deflateRawSync(JSON.stringify(run)).toString("base64url");
 }
 

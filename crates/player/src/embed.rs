@@ -260,7 +260,7 @@ pub(crate) fn escape(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use windtunnel_engine::kernel::{LoggedInput, Time};
+    use windtunnel_engine::kernel::{LoggedInput, RecordedMoment, Time};
     use windtunnel_engine::world::Input;
     use windtunnel_lesson::place::Place;
     use windtunnel_testing::worlds;
@@ -319,7 +319,9 @@ mod tests {
         let inputs = [LoggedInput { position: 1, at: Time::ZERO, input }];
         let link = |inputs, file: Option<&str>| {
             let place = file.map(|file| Place { file: file.to_owned(), ..Place::default() });
-            SavedRun::up_to(&worlds::one_order(), inputs, 5).at_place(place).encode()
+            SavedRun::up_to(&worlds::one_order(), inputs, RecordedMoment::untimed(5))
+                .at_place(place)
+                .encode()
         };
         let playground = "playgrounds/streams.md";
         let untouched = link(&[], Some(playground));

@@ -17,7 +17,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use windtunnel_console::{CommandState, Session};
 use windtunnel_engine::jetstream::backup::Backup;
-use windtunnel_engine::kernel::Span;
+use windtunnel_engine::kernel::{RecordedMoment, Span};
 use windtunnel_engine::nats::codec::{ClientParser, ServerParser};
 use windtunnel_engine::world::{Topology, World};
 use windtunnel_lesson::limits::Limits;
@@ -170,8 +170,11 @@ fn lesson() {
 
 /// Returns the link with this JSON, unless it is refused.
 fn decode(json: &[u8]) -> Option<SavedRun> {
-    let text = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(json, 1)));
-    bounded("decoding", || SavedRun::decode(&text)).ok()
+    let body = URL_SAFE_NO_PAD.encode(compress_to_vec(json, 1));
+    // The recorded links among the samples, and the findings, have format 6.
+    let decode =
+        |version| bounded("decoding", || SavedRun::decode(&format!("{version}.{body}"))).ok();
+    decode(VERSION).or_else(|| decode(6))
 }
 
 #[test]
@@ -183,7 +186,7 @@ fn link() {
         let shortened = SavedRun::up_to(
             &link.topology().unwrap(),
             &link.inputs(),
-            link.position.min(MAX_PLAYED_STEPS),
+            RecordedMoment::untimed(link.end.position.min(MAX_PLAYED_STEPS)),
         );
         let Some(mut world) = open(shortened) else { return false };
         run_for(&mut world, Span::secs(1));
@@ -200,9 +203,12 @@ fn what_if() {
         let Some(link) = decode(input) else { return false };
         // Repeated inputs push the later ones beyond the link's position.
         let inputs = link.inputs();
-        let end = inputs.last().map_or(0, |last| last.position + 1).max(link.position);
-        let mut shortened =
-            SavedRun::up_to(&link.topology().unwrap(), &inputs, end.min(MAX_REPEATED_STEPS));
+        let end = inputs.last().map_or(0, |last| last.position + 1).max(link.end.position);
+        let mut shortened = SavedRun::up_to(
+            &link.topology().unwrap(),
+            &inputs,
+            RecordedMoment::untimed(end.min(MAX_REPEATED_STEPS)),
+        );
         shortened.what_if = link.what_if;
         let Some(mut page) = Page::open(&shortened) else { return false };
         let is_compared = page.compare(MAX_WHAT_IF_SLICES);

@@ -1,6 +1,7 @@
 //! Plays a file in a world: its setup, its steps, its controls and the tests of its tasks.
 //!
-//! A `Playthrough`, a `TestRun` and a `Press` send nothing by themselves: a `Driver` or the page polls them for inputs.
+//! A `Playthrough`, a `TestRun` and a `Press` send nothing by themselves: a `Driver` or the page polls them
+//! for inputs.
 
 pub(crate) mod autoplay;
 pub(crate) mod budget;

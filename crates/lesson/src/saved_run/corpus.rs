@@ -2,31 +2,26 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::kernel::block_on;
+
 use super::SavedRun;
 use windtunnel_console::Session;
 use windtunnel_engine::client::app_config::Source;
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
 use windtunnel_engine::world::faults::FAULTS;
-use windtunnel_engine::world::{History, Input, World};
+use windtunnel_engine::world::{Input, World};
 use windtunnel_testing::in_repository;
-use windtunnel_what_if::{Repeat, Script};
+use windtunnel_what_if::{RecordedRun, Repeat, Script};
 
 /// Returns the world that a link shows.
 pub(super) fn open(link: &SavedRun) -> World {
-    replay(link).cursor().clone()
+    replay(link).1
 }
 
-/// Opens a link as the page does: gives the inputs at their positions, then advances to the link's position.
-fn replay(link: &SavedRun) -> History {
-    let mut history = History::new(World::new(link.topology().unwrap()).unwrap(), 500);
-    for logged in link.inputs() {
-        while history.cursor().position() < logged.position && history.forward() {}
-        history.idle_until(logged.at);
-        history.apply_input(logged.input);
-    }
-    while history.cursor().position() < link.position && history.forward() {}
-    history
+fn replay(link: &SavedRun) -> (RecordedRun, World) {
+    let start = World::new(link.topology().unwrap()).unwrap();
+    block_on(async |meter| link.replayed(&start, meter).await)
 }
 
 /// Returns the visible state: the faults, the processes' states, and the content and leader of each stream.
@@ -73,7 +68,7 @@ fn a_recorded_link_shows_what_it_showed_when_it_was_made() {
         assert_eq!(visible_state(&world), state, "{text}");
         if !link.is_reproduced_by(&world) {
             let again = SavedRun::new(&link.topology().unwrap(), &link.inputs(), &world);
-            let again = again.at_place(link.place.clone()).encode();
+            let again = again.with_event_digest(&world).at_place(link.place.clone()).encode();
             changed.push_str(&format!("\nwas: {text}\nnow: {again}"));
         }
         assert_eq!(SavedRun::decode(&link.encode()), Ok(link), "it is written as it is read");
@@ -85,12 +80,11 @@ fn a_recorded_link_shows_what_it_showed_when_it_was_made() {
 fn a_what_if_without_a_change_repeats_a_recorded_link_exactly() {
     for (text, _) in corpus() {
         let link = SavedRun::decode(text).unwrap();
-        let script = Arc::new(Script::from_run(link.run().unwrap()).unwrap());
+        let (run, world) = replay(&link);
+        let script = Arc::new(Script::from_run(run.clone()).unwrap());
         let repeated = Repeat::run_to_end(Arc::clone(&script), None).unwrap();
-        // The link itself can name a time that has already passed at the input's position.
-        let opened = replay(&link);
-        assert_eq!(repeated.run.inputs, opened.branches()[0].inputs, "{text}");
-        assert_eq!(repeated.world.digest(), opened.cursor().digest(), "{text}");
+        assert_eq!(repeated.run.inputs, run.inputs, "{text}");
+        assert_eq!(repeated.world.digest(), world.digest(), "{text}");
         assert_eq!(repeated.remarks, [], "{text}");
     }
 }

@@ -1,19 +1,25 @@
 //! The one saved form of a run: share links, reloads, downloads and the states of embeds all hold it.
 //!
-//! A run is its starting world, its inputs and the position at which it ends; the engine reproduces the rest.
-//! It also has the digest of the world at that position, so that a page whose engine behaves differently
-//! notices. Its text is deflated JSON in base64url, so that nothing in it needs escaping.
+//! A run is its starting world, its inputs and the moment at which it ends; the engine reproduces the rest.
+//! Every input and moment has its time, so a run opens whole in an engine that takes other steps. A digest of
+//! the outcome shows whether it has turned out differently there.
+//!
+//! Its text is deflated JSON in base64url, so that nothing in it needs escaping.
 
+mod files;
+mod format_6;
 pub mod limits;
 pub mod link;
+mod outcome;
 mod pack;
 pub mod place;
+mod replay;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
 use windtunnel_engine::client::user_program::ProgramInput;
-use windtunnel_engine::kernel::{LoggedInput, Time};
+use windtunnel_engine::kernel::{LoggedInput, RecordedMoment, Time};
 use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::nats::limits::{LimitError, check_count};
 use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, World};
@@ -25,9 +31,8 @@ pub use pack::PackError;
 use pack::pack;
 use place::Place;
 
-/// The version of the format that this page writes, and the only one that it reads. Each text begins with it
-/// and a dot.
-pub const VERSION: u32 = 6;
+/// The version of the format that this page writes. Each text begins with it and a dot.
+pub const VERSION: u32 = 7;
 
 /// A run, and the user's place in it.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -39,15 +44,18 @@ pub struct SavedRun {
     /// The inputs, in order.
     #[serde(rename = "i", default, skip_serializing_if = "Vec::is_empty")]
     inputs: Vec<InputDelta>,
-    /// The position up to which it is replayed. Only a presentation has inputs after it.
+    /// The moment up to which it is replayed. Only a presentation has inputs after it.
     #[serde(rename = "p")]
-    pub position: u64,
-    /// The digest of the world there, in hexadecimal; empty if the world is not to be compared.
-    #[serde(rename = "d")]
-    digest: String,
-    /// The position that is shown; none stands for `position`.
+    pub end: RecordedMoment,
+    /// The digest of the outcome at `end`, in hexadecimal; empty if there is none to compare.
+    #[serde(rename = "r", default, skip_serializing_if = "String::is_empty")]
+    outcome: String,
+    /// The digest of all events up to `end`, likewise. Only runs of format 6 and of tests have one.
+    #[serde(rename = "d", default, skip_serializing_if = "String::is_empty")]
+    event_digest: String,
+    /// The moment that is shown; none stands for `end`.
     #[serde(rename = "o", skip_serializing_if = "Option::is_none")]
-    pub shown: Option<u64>,
+    pub shown: Option<RecordedMoment>,
     /// True if it is a prepared presentation, which the speaker plays part by part.
     #[serde(rename = "t", default, skip_serializing_if = "is_default")]
     pub is_presented: bool,
@@ -66,6 +74,9 @@ pub struct SavedRun {
     /// The user's choices in a playground, which decide the controls and streams that are shown.
     #[serde(rename = "v", default, skip_serializing_if = "is_default")]
     pub choices: Values,
+    /// The contents of the user's files: see [`SavedRun::with_contents`].
+    #[serde(rename = "files", default, skip_serializing_if = "is_default")]
+    files: files::FileContents,
 }
 
 /// A message that a link follows, by one of its copies.
@@ -80,8 +91,8 @@ pub struct FollowedMessage {
     pub seq: u64,
     /// The time at which it was stored: a stream that is created again uses its sequences again.
     pub stored: Time,
-    /// The position that is shown.
-    pub position: u64,
+    /// The moment that is shown.
+    pub shown: RecordedMoment,
 }
 
 /// A what-if in a link. The link does not hold the second run: the page makes it from the first.
@@ -94,23 +105,35 @@ pub struct LinkedWhatIf {
     /// True if the changed run is on the stage.
     #[serde(rename = "b")]
     pub shows_changed: bool,
-    /// The position that is shown, in the run on the stage; none for both outcomes side by side.
+    /// The moment that is shown, in the run on the stage; none for both outcomes side by side.
     #[serde(rename = "p")]
-    pub position: Option<u64>,
+    pub shown: Option<RecordedMoment>,
 }
 
 /// An input with its position and time in nanoseconds, both relative to the input before.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
+#[serde(from = "InputRow<Input>")]
 struct InputDelta {
     steps: u64,
     nanos: u64,
     input: Input,
+    /// True if the input is known to have come after all steps of its instant.
+    ends_instant: bool,
+}
+
+/// The JSON of an [`InputDelta`]: an array of its steps, its nanoseconds, the input and `ends_instant`.
+#[derive(Serialize, Deserialize)]
+struct InputRow<I>(u64, u64, I, #[serde(default, skip_serializing_if = "is_default")] bool);
+
+impl From<InputRow<Input>> for InputDelta {
+    fn from(InputRow(steps, nanos, input, ends_instant): InputRow<Input>) -> Self {
+        Self { steps, nanos, input, ends_instant }
+    }
 }
 
 impl Serialize for InputDelta {
-    /// Serializes it as an array, which is shorter; the derived `Deserialize` reads that too.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        (self.steps, self.nanos, &self.input).serialize(serializer)
+        InputRow(self.steps, self.nanos, &self.input, self.ends_instant).serialize(serializer)
     }
 }
 
@@ -161,24 +184,32 @@ pub fn to_text(value: &impl Serialize, limits: Limits) -> Result<String, FormatE
     Ok(text)
 }
 
-/// Reads what [`to_text`] has written. A run in the value must then pass [`SavedRun::check`].
+/// Reads what [`to_text`] has written, in this format or an earlier one: a run, or an object with a run under
+/// the key `run`. The run must then pass [`SavedRun::check`].
 ///
 /// # Errors
 /// The text has an unknown format, is damaged, or exceeds a limit.
 pub fn from_text<T: DeserializeOwned>(text: &str, limits: Limits) -> Result<T, FormatError> {
-    let body = text.strip_prefix(&format!("{VERSION}.")).ok_or(FormatError::Unknown)?;
-    serde_json::from_slice(&limits.unpack(body)?).map_err(|_| FormatError::Damaged)
+    let json = if let Some(body) = text.strip_prefix(&format!("{VERSION}.")) {
+        limits.unpack(body)?
+    } else if let Some(body) = text.strip_prefix(format_6::PREFIX) {
+        format_6::migrate(&limits.unpack(body)?).map_err(|_| FormatError::Damaged)?
+    } else {
+        return Err(FormatError::Unknown);
+    };
+    serde_json::from_slice(&json).map_err(|_| FormatError::Damaged)
 }
 
 impl SavedRun {
     /// Creates the run up to a moment: `world` is the world at that moment, and `inputs` are all inputs of
     /// its branch. Later ones are left out.
     pub fn new(start: &Topology, inputs: &[LoggedInput<Input>], world: &World) -> Self {
-        Self { digest: digest_text(world), ..Self::up_to(start, inputs, world.position()) }
+        let outcome = hexadecimal(outcome::digest(world));
+        Self { outcome, ..Self::up_to(start, inputs, RecordedMoment::now(world)) }
     }
 
-    /// Creates the run up to a position, without a digest to compare the world with.
-    pub fn up_to(start: &Topology, inputs: &[LoggedInput<Input>], position: u64) -> Self {
+    /// Creates the run up to a moment, without a digest to compare the world with.
+    pub fn up_to(start: &Topology, inputs: &[LoggedInput<Input>], end: RecordedMoment) -> Self {
         let mut previous_position = 0;
         let mut previous_nanos = 0;
         let delta = |logged: &LoggedInput<Input>| {
@@ -186,36 +217,82 @@ impl SavedRun {
             let nanos = logged.at.0.saturating_sub(previous_nanos);
             previous_position = logged.position;
             previous_nanos = logged.at.0;
-            InputDelta { steps, nanos, input: logged.input.clone() }
+            InputDelta { steps, nanos, input: logged.input.clone(), ends_instant: false }
         };
-        let earlier = inputs.iter().take_while(|logged| logged.position < position);
+        let earlier = inputs.iter().take_while(|logged| logged.position < end.position);
         let inputs = earlier.map(delta).collect();
-        Self { start: Some(Box::new(start.clone())), inputs, position, ..Self::default() }
+        Self { start: Some(Box::new(start.clone())), inputs, end, ..Self::default() }
+    }
+
+    /// Notes the inputs that came after all steps of their instant, given their positions in order. No count
+    /// of steps can then put such an input before a step of its instant.
+    #[must_use]
+    pub fn with_untied_inputs(mut self, positions: &[u64]) -> Self {
+        let mut position = 0u64;
+        for delta in &mut self.inputs {
+            position = position.saturating_add(delta.steps);
+            delta.ends_instant = positions.binary_search(&position).is_ok();
+        }
+        self
+    }
+
+    /// Adds the digest of all events of the world at its end, so that a test notices any change of the
+    /// engine.
+    #[must_use]
+    pub fn with_event_digest(self, world: &World) -> Self {
+        Self { event_digest: hexadecimal(world.digest()), ..self }
     }
 
     /// Returns the same run, opened at an earlier position. It is a presentation if inputs follow from there.
     #[must_use]
     pub fn from_start(self, start: u64) -> Self {
         let is_presented = !self.inputs.is_empty() && start <= self.last_input_position();
-        Self { position: start, digest: String::new(), shown: None, is_presented, ..self }
+        let end = RecordedMoment::untimed(start);
+        Self { end, shown: None, is_presented, ..self.without_digests() }
+    }
+
+    fn without_digests(self) -> Self {
+        Self { outcome: String::new(), event_digest: String::new(), ..self }
+    }
+
+    /// Returns the same actions at the same times, without what its programs did. Their code stays.
+    #[must_use]
+    pub fn without_replies(mut self) -> Self {
+        let mut dropped_steps = 0u64;
+        let mut dropped_nanos = 0u64;
+        self.inputs.retain_mut(|delta| {
+            delta.steps = delta.steps.saturating_add(std::mem::take(&mut dropped_steps));
+            delta.nanos = delta.nanos.saturating_add(std::mem::take(&mut dropped_nanos));
+            if let Input::Program { does: ProgramInput::Run { queued, .. }, .. } = &mut delta.input
+            {
+                *queued = true;
+            }
+            if delta.input.is_reply() {
+                dropped_steps = delta.steps;
+                dropped_nanos = delta.nanos;
+            }
+            !delta.input.is_reply()
+        });
+        Self { what_if: None, followed: None, ..self.without_digests() }
     }
 
     /// Returns the run unchanged if it is within the limits or has no program. Otherwise, returns a run that
     /// ends where the first program is about to start, and has the code of all programs in place of what they
     /// did.
     #[must_use]
-    pub fn without_program_run_if_over(self, limits: Limits) -> Self {
+    pub fn without_program_run_if_over(mut self, limits: Limits) -> Self {
         let is_reply = |delta: &InputDelta| delta.input.is_reply();
         let Some(first_reply) = self.inputs.iter().position(is_reply) else { return self };
         let replies = self.inputs.iter().filter(|delta| is_reply(delta)).count();
         if replies <= limits.turns && self.encode_within(limits).is_ok() {
             return self;
         }
-        let mut inputs = self.inputs;
+        let mut inputs = std::mem::take(&mut self.inputs);
         let later = inputs.split_off(first_reply);
         let mut steps = later.first().map_or(0, |reply| reply.steps);
         let mut nanos = later.first().map_or(0, |reply| reply.nanos);
         let mut position = inputs.iter().map(|delta| delta.steps).sum::<u64>() + steps;
+        let at = Time(inputs.iter().map(|delta| delta.nanos).sum::<u64>() + nanos);
         for InputDelta { mut input, .. } in later {
             match &mut input {
                 Input::Program { does: ProgramInput::Run { queued, .. }, .. } => *queued = true,
@@ -224,20 +301,19 @@ impl SavedRun {
                 _ => continue,
             }
             // The inputs that are kept follow each other at once, one position apart.
-            inputs.push(InputDelta { steps, nanos, input });
+            inputs.push(InputDelta { steps, nanos, input, ends_instant: false });
             steps = 1;
             nanos = 0;
             position += 1;
         }
         Self {
             inputs,
-            position,
-            digest: String::new(),
-            shown: self.shown.filter(|shown| *shown < position),
+            end: RecordedMoment::timed(position, at),
+            shown: self.shown.filter(|shown| shown.position < position),
             what_if: None,
             followed: None,
             has_only_code: true,
-            ..self
+            ..self.without_digests()
         }
     }
 
@@ -284,8 +360,9 @@ impl SavedRun {
     /// # Errors
     /// Why it cannot be opened.
     pub fn decode_within(text: &str, limits: Limits) -> Result<Self, FormatError> {
-        let run: Self = from_text(text, limits)?;
+        let mut run: Self = from_text(text, limits)?;
         run.check(limits)?;
+        run.attach_contents();
         Ok(run)
     }
 
@@ -303,7 +380,8 @@ impl SavedRun {
             added_clients += usize::from(matches!(delta.input, Input::AddClient(_)));
         }
         check_count("a session", added_clients, MAX_ADDED_CLIENTS, "added apps")?;
-        let found = self.position.max(self.last_input_position()).max(self.shown.unwrap_or(0));
+        let shown = self.shown.map_or(0, |shown| shown.position);
+        let found = self.end.position.max(self.last_input_position()).max(shown);
         if found > limits.steps {
             return Err(FormatError::TooFar { found, limit: limits.steps });
         }
@@ -322,12 +400,16 @@ impl SavedRun {
         self.start.as_deref().cloned().ok_or(FormatError::Damaged)
     }
 
-    /// Returns the run that a what-if repeats.
+    /// Returns the run with the positions that it was saved with. Another engine needs [`Self::replayed`].
     ///
     /// # Errors
     /// It has no starting world.
     pub fn run(&self) -> Result<RecordedRun, FormatError> {
-        Ok(RecordedRun { topology: self.topology()?, inputs: self.inputs(), end: self.position })
+        Ok(RecordedRun {
+            topology: self.topology()?,
+            inputs: self.inputs(),
+            end: self.end.position,
+        })
     }
 
     /// Returns whether saving this in place of an earlier run would lose some of that one, as after an action
@@ -338,19 +420,21 @@ impl SavedRun {
             || !self.actions().starts_with(&earlier.actions())
     }
 
-    /// Returns the inputs without the replies of programs, up to where the run left its lesson.
-    fn actions(&self) -> Vec<LoggedInput<Input>> {
-        let left = self.place.as_ref().and_then(|place| place.left).unwrap_or(u64::MAX);
-        let mut inputs = self.inputs();
-        inputs.retain(|logged| !logged.input.is_reply() && logged.position < left);
-        inputs
+    /// Returns the inputs without the replies of programs, up to where the run left its lesson. Positions are
+    /// left out, because they change with the engine.
+    fn actions(&self) -> Vec<(Time, Input)> {
+        let left = self.place.as_ref().and_then(|place| place.left);
+        let left = left.map_or(u64::MAX, |left| left.position);
+        let inputs = self.inputs().into_iter();
+        let actions = inputs.filter(|logged| !logged.input.is_reply() && logged.position < left);
+        actions.map(|logged| (logged.at, logged.input)).collect()
     }
 
     /// Returns the inputs, in order.
     pub fn inputs(&self) -> Vec<LoggedInput<Input>> {
         let mut position = 0u64;
         let mut at = Time::ZERO;
-        let logged = |InputDelta { steps, nanos, input }: &InputDelta| {
+        let logged = |InputDelta { steps, nanos, input, .. }: &InputDelta| {
             position = position.saturating_add(*steps);
             at = Time(at.0.saturating_add(*nanos));
             LoggedInput { position, at, input: input.clone() }
@@ -358,15 +442,15 @@ impl SavedRun {
         self.inputs.iter().map(logged).collect()
     }
 
-    /// Returns whether a world at its position is the one that was saved.
+    /// Returns whether the world at its end agrees with the digests that were saved.
     pub fn is_reproduced_by(&self, world: &World) -> bool {
-        let is_same = self.digest.is_empty() || self.digest == digest_text(world);
-        self.position == world.position() && is_same
+        (self.event_digest.is_empty() || self.event_digest == hexadecimal(world.digest()))
+            && (self.outcome.is_empty() || self.outcome == hexadecimal(outcome::digest(world)))
     }
 }
 
-fn digest_text(world: &World) -> String {
-    format!("{:016x}", world.digest())
+fn hexadecimal(digest: u64) -> String {
+    format!("{digest:016x}")
 }
 
 #[cfg(test)]

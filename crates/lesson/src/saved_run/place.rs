@@ -2,7 +2,7 @@
 //! the author rewords, adds or removes paragraphs.
 
 use serde::{Deserialize, Serialize};
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{RecordedMoment, Time};
 use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::world::World;
 
@@ -28,12 +28,12 @@ pub struct Place {
     /// The number of passed entries of the lesson's [log](crate::play::playthrough::Playthrough::log).
     #[serde(default, skip_serializing_if = "is_default")]
     pub entries: usize,
-    /// The position at which the run left the lesson, if it did.
+    /// The moment at which the run left the lesson, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub left: Option<u64>,
-    /// The positions at which the tasks with a design were done. Their tests leave no inputs.
+    pub left: Option<RecordedMoment>,
+    /// The moments at which the tasks with a design were done. Their tests leave no inputs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub designs: Vec<u64>,
+    pub designs: Vec<RecordedMoment>,
     /// The learner's decisions, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub decisions: Vec<Decision>,
@@ -63,6 +63,10 @@ pub struct LearnerRecord {
     pub choices: Vec<Option<SavedChoice>>,
     /// True if the learner's program has passed the test of the step's exercise.
     pub has_passed: bool,
+    /// True if the learner has run the tests of the open task on the design as it is now. Their results are
+    /// not saved, because the tests give the same ones again.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_tested_design: bool,
     /// The help with the tested tasks.
     pub help: Vec<SavedHelp>,
 }
@@ -118,5 +122,10 @@ impl Decision {
     /// Returns the decision to go on at this moment of a world.
     pub fn now(world: &World) -> Self {
         Self { position: world.position(), at: world.now(), has_looked: false }
+    }
+
+    /// Returns the moment of the decision.
+    pub const fn moment(self) -> RecordedMoment {
+        RecordedMoment::timed(self.position, self.at)
     }
 }

@@ -50,20 +50,21 @@ fn a_session_opens_where_it_was_shared() {
     let read = SavedRun::decode(&text).unwrap();
     assert_eq!(read, link);
     assert!(read.is_reproduced_by(&open(&read)));
+    assert_eq!(open(&read).digest(), history.cursor().digest());
 }
 
 #[test]
 fn a_replay_that_diverges_is_noticed() {
     let history = session();
     let mut link = link_of(&history);
-    link.inputs.remove(3);
+    link.inputs.remove(2);
     assert!(!link.is_reproduced_by(&open(&link)));
 }
 
 #[test]
 fn a_link_can_lead_into_a_lesson() {
     let link = link_of(&session());
-    for left in [None, Some(1_234)] {
+    for left in [None, Some(RecordedMoment::timed(1_234, Time(5)))] {
         let place =
             Place { file: "work-queue.md".to_owned(), entries: 7, left, ..Place::default() };
         let text = link.clone().at_place(Some(place.clone())).encode();
@@ -74,7 +75,7 @@ fn a_link_can_lead_into_a_lesson() {
 #[test]
 fn another_digest_is_noticed() {
     let link = link_of(&session());
-    let other = SavedRun { digest: "0".repeat(16), ..link.clone() };
+    let other = SavedRun { outcome: "0".repeat(16), ..link.clone() };
     let world = open(&link);
     assert!(!SavedRun::decode(&other.encode()).unwrap().is_reproduced_by(&world));
 }
@@ -82,7 +83,7 @@ fn another_digest_is_noticed() {
 #[test]
 fn every_other_format_gets_the_same_message() {
     let body = pack(&serde_json::to_vec(&link_of(&session())).unwrap());
-    for text in [format!("5.{body}"), format!("7.{body}"), format!("66.{body}"), body] {
+    for text in [format!("5.{body}"), format!("8.{body}"), format!("66.{body}"), body] {
         assert_eq!(SavedRun::decode(&text), Err(FormatError::Unknown));
     }
 }
@@ -96,13 +97,13 @@ fn what_cannot_be_opened_says_why() {
     assert!(SavedRun::decode(&long).unwrap_err().to_string().ends_with("the limit is 65536"));
     let mut link = link_of(&session());
     let limit = Limits::LINK.steps;
-    link.position = limit + 1;
+    link.end.position = limit + 1;
     assert_eq!(
         SavedRun::decode(&link.encode()).unwrap_err(),
         FormatError::TooFar { found: limit + 1, limit }
     );
-    link.position = 0;
-    link.shown = Some(limit + 1);
+    link.end.position = 0;
+    link.shown = Some(RecordedMoment::untimed(limit + 1));
     assert!(matches!(SavedRun::decode(&link.encode()), Err(FormatError::TooFar { .. })));
     link.start = None;
     assert_eq!(link.topology(), Err(FormatError::Damaged));

@@ -9,7 +9,7 @@ mod words;
 use std::sync::Arc;
 
 use windtunnel_engine::jetstream::store::{StoredId, StoredMessage};
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::{ProcId, RecordedMoment, Time};
 use windtunnel_engine::world::results::{Placement, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_lesson::saved_run::FollowedMessage;
@@ -48,18 +48,20 @@ impl MessageKey {
     /// Returns the key of the message that a link follows, if this world has stored it.
     pub fn linked(world: &World, link: &FollowedMessage) -> Option<Self> {
         let stream = StreamKey { jetstream: link.jetstream, name: link.stream.as_str().into() };
-        let (id, _) = world.tracked_at(&stream, link.seq, link.stored)?;
+        // Another engine may store the message a little later.
+        let stored_by = |until| world.tracked_at(&stream, link.seq, until);
+        let (id, _) = stored_by(link.stored).or_else(|| stored_by(Time::MAX))?;
         Some(Self { stream, id })
     }
 
-    /// Returns the message's identity for a shared link that opens at `position`.
-    pub fn for_link(&self, position: u64) -> FollowedMessage {
+    /// Returns the message's identity for a shared link that opens at the moment `shown`.
+    pub fn for_link(&self, shown: RecordedMoment) -> FollowedMessage {
         FollowedMessage {
             jetstream: self.stream.jetstream,
             stream: self.stream.name.to_string(),
             seq: self.id.seq,
             stored: self.id.at,
-            position,
+            shown,
         }
     }
 

@@ -123,6 +123,6 @@ pub(super) fn restore(shown: &Player, text: &str) -> Result<(SessionSource, Answ
     let answers = answers.filter_map(|(item, answer)| Some((item, answer?))).collect();
     // A run that had no room ends before its world begins.
     let start =
-        if run.position == 0 { LessonStart::Step(place.step) } else { LessonStart::Saved(run) };
+        if run.end.position == 0 { LessonStart::Step(place.step) } else { LessonStart::Saved(run) };
     Ok((SessionSource::Lesson(Arc::clone(lesson), start), answers))
 }

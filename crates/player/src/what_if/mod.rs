@@ -20,6 +20,7 @@ mod settled;
 mod side_by_side;
 mod source;
 
+use windtunnel_engine::kernel::RecordedMoment;
 use windtunnel_engine::world::results::Results;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_panels::lesson_panel::unlinked_words;
@@ -297,7 +298,7 @@ impl WhatIf {
 
     /// Returns a link to the pair, if there is one. `player` is the one on the stage.
     pub fn link(&self, player: &Player) -> Option<SavedRun> {
-        let of_pair = self.pair.as_ref().map(|pair| pair.link(player.world().position()));
+        let of_pair = self.pair.as_ref().map(|pair| pair.link(RecordedMoment::now(player.world())));
         of_pair.or_else(|| self.preparation.as_ref().map(Preparation::link))
     }
 
@@ -348,7 +349,7 @@ impl WhatIf {
         change: Change,
     ) {
         stage.player.dispatch(PlayerCommand::DismissNotice);
-        self.start(stage, source, LinkedWhatIf { change, shows_changed: true, position: None });
+        self.start(stage, source, LinkedWhatIf { change, shows_changed: true, shown: None });
     }
 
     fn start(
@@ -404,11 +405,11 @@ impl WhatIf {
         if wanted.shows_changed {
             pair.switch(stage);
         } else {
-            let position = wanted.position.unwrap_or(pair.model.end);
+            let position = pair.opens_at.unwrap_or(pair.model.end);
             stage.player.dispatch(PlayerCommand::SeekPosition(position));
         }
         self.pair = Some(pair);
-        if wanted.position.is_none() {
+        if wanted.shown.is_none() {
             self.show_damage(stage);
         }
     }

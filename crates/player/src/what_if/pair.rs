@@ -2,8 +2,8 @@
 
 use std::mem::swap;
 
-use windtunnel_engine::kernel::Meter;
-use windtunnel_engine::world::Input;
+use windtunnel_engine::kernel::{Meter, RecordedMoment};
+use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_text::short;
 use windtunnel_what_if::{Change, RecordedRun, Repeated, Script};
@@ -42,7 +42,7 @@ impl Session {
         meter: &Meter,
     ) -> Result<Self, String> {
         let mut run = source.link();
-        run.shown = Some(shown.min(run.position));
+        run.shown = Some(RecordedMoment::untimed(shown.min(run.end.position)));
         let opened =
             player::open(player::SessionSource::Saved(run), meter, &ReplayStatus::default()).await;
         Ok(Self { player: opened.map_err(|why| why.to_string())?.player })
@@ -74,11 +74,13 @@ pub(super) struct Pair {
     pub(super) moment: Option<Moment>,
     /// The moment at which any other comparison opens.
     pub(super) damage: Option<Damage>,
+    /// The position that the link of the comparison shows, if it shows one run.
+    pub(super) opens_at: Option<u64>,
 }
 
 impl Pair {
     /// Settles both runs and compares them. The new pair treats the original as the run on the stage. The
-    /// changed run is opened in `hidden`: at `wanted.position` if that refers to the changed run, and
+    /// changed run is opened in `hidden`: at `wanted.shown` if that refers to the changed run, and
     /// otherwise at its end.
     pub(super) async fn new(
         original: RunSource,
@@ -94,7 +96,15 @@ impl Pair {
         ];
         let sides = runs.each_ref();
         let change = wanted.change.clone();
-        let position = if wanted.shows_changed { wanted.position } else { None };
+        let shown = usize::from(wanted.shows_changed);
+        let start = [&script.start, &repeated.start][shown];
+        let opens_at = match wanted.shown {
+            Some(moment) => {
+                Some(position_of(moment, &runs[shown].source.with_replies, start, meter).await)
+            }
+            None => None,
+        };
+        let position = if wanted.shows_changed { opens_at } else { None };
         let hidden = Session::open(&runs[1].source, position.unwrap_or(u64::MAX), meter).await?;
         let scoreboard = Scoreboard::new(sides);
         let model = PairModel {
@@ -102,7 +112,7 @@ impl Pair {
             settings: settings(&change, &original.run),
             line: change.line(&original.run).map(|line| line.to_string()),
             last_step: None,
-            shows_both: wanted.position.is_none().then_some(ComparedAt::End),
+            shows_both: wanted.shown.is_none().then_some(ComparedAt::End),
             has_damage: false,
             shows_changed: false,
             end: runs[0].source.run.end,
@@ -112,7 +122,7 @@ impl Pair {
             remarks: remarks::all(&change, &original.run, repeated, sides),
             note: change.row().map_or("", |kind| kind.note),
         };
-        Ok(Self { original, change, runs, hidden, model, moment: None, damage: None })
+        Ok(Self { original, change, runs, hidden, model, moment: None, damage: None, opens_at })
     }
 
     /// Returns the run on the stage.
@@ -151,15 +161,32 @@ impl Pair {
         self.model.end = self.shown().run.end;
     }
 
-    /// Returns a link to both runs, and to a position of the one on the stage.
-    pub(super) fn link(&self, position: u64) -> SavedRun {
+    /// Returns a link to both runs, and to a moment of the one on the stage.
+    pub(super) fn link(&self, moment: RecordedMoment) -> SavedRun {
         let change = self.change.clone();
         let shows_changed = self.model.shows_changed;
-        let position = if self.model.shows_both.is_some() { None } else { Some(position) };
+        let shown = if self.model.shows_both.is_some() { None } else { Some(moment) };
         let mut link = self.original.link();
-        link.what_if = Some(LinkedWhatIf { change, shows_changed, position });
+        link.what_if = Some(LinkedWhatIf { change, shows_changed, shown });
         link
     }
+}
+
+/// Returns the position of a saved moment in a run that begins in the world `start`. The saved position
+/// counts only if it has the saved time.
+async fn position_of(
+    moment: RecordedMoment,
+    run: &RecordedRun,
+    start: &World,
+    meter: &Meter,
+) -> u64 {
+    let Some(at) = moment.at else { return moment.position };
+    // `replay` stops at the time or at the position, whichever comes first.
+    let world = run.replay(start, at, moment.position, meter).await;
+    if world.now() == at && (moment.is_tied || !RecordedMoment::now(&world).is_tied) {
+        return world.position();
+    }
+    run.replay(start, at, u64::MAX, meter).await.position()
 }
 
 /// Returns the thing that is changed, with its value in the original and in the changed run.

@@ -63,6 +63,7 @@ impl Preparation {
             wanted: wanted.clone(),
             shared: Rc::clone(&shared),
             job: Job::new(meter, async move |meter| {
+                let source = source.in_this_engine(meter).await?;
                 let report = |percent| shared.percent.set(percent / 3);
                 let script =
                     Script::analyse(RecordedRun::clone(&source.with_replies), meter, report).await;

@@ -84,7 +84,11 @@ impl WhatIf {
                 let question = Question { what_if, end: original.end };
                 self.asked = Some(Asked { question, phase: Phase::Question, waiting: None });
                 stage.player.dispatch(PlayerCommand::Pause);
-                self.start_change(stage, Ok(RunSource::new(original.run)), original.change);
+                self.start_change(
+                    stage,
+                    Ok(RunSource::new(original.run).ending_at(original.end)),
+                    original.change,
+                );
             }
             Err(why) => show_cannot_repeat(stage, &format!("Line {}: {}", why.line, why.what)),
         }

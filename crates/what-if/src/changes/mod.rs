@@ -103,7 +103,7 @@ pub static CHANGES: &[&ChangeKind] = &[
 
 /// One change: a target, such as a stream or a link, has this value throughout the run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(from = "SavedChange", into = "SavedChange")]
 pub struct Change {
     /// The name of its kind.
     pub kind: String,
@@ -111,6 +111,43 @@ pub struct Change {
     pub target: String,
     /// The value, as its kind defines it.
     pub value: Value,
+}
+
+/// The JSON of a [`Change`]. A choice is saved as its word, so the order of a kind's choices may change.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct SavedChange {
+    kind: String,
+    target: String,
+    value: Value,
+}
+
+/// Returns the type of a kind's values, if they are choices.
+fn choices_of(kind: &str) -> Option<&'static ValueType> {
+    let row = CHANGES.iter().find(|row| row.name == kind)?;
+    matches!(row.value_type, ValueType::Choice(_)).then_some(&row.value_type)
+}
+
+impl From<Change> for SavedChange {
+    fn from(Change { kind, target, mut value }: Change) -> Self {
+        if let Some(choices) = choices_of(&kind)
+            && choices.accepts(&value)
+        {
+            value = Value::Text(choices.format(&value));
+        }
+        Self { kind, target, value }
+    }
+}
+
+impl From<SavedChange> for Change {
+    fn from(SavedChange { kind, target, mut value }: SavedChange) -> Self {
+        if let Value::Text(word) = &value
+            && let Some(index) = choices_of(&kind).and_then(|choices| choices.parse(word))
+        {
+            value = index;
+        }
+        Self { kind, target, value }
+    }
 }
 
 impl ChangeKind {

@@ -1,5 +1,5 @@
-//! The settings of streams, buckets and consumers that a what-if can change. Links hold a choice as its
-//! index, so new words go to the end of their list. The defaults are those of nats-server.
+//! The settings of streams, buckets and consumers that a what-if can change. The defaults are those of
+//! nats-server.
 
 use std::ops::RangeInclusive;
 

@@ -9,7 +9,7 @@ use std::ops::Range;
 use crate::format::condition::Context;
 use crate::format::model::{ActionKind, Exercise, ItemId, Part, Test};
 use windtunnel_engine::client::user_program::UserProgram;
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{RecordedMoment, Time};
 use windtunnel_engine::world::{ClientSpec, Input, Role, World};
 
 use super::{Judgement, LessonEvent, Playthrough, WaitReason};
@@ -63,11 +63,11 @@ impl Playthrough {
         }
     }
 
-    /// Returns the positions of history at which design tasks were done.
-    pub fn accepted_designs(&self) -> Vec<u64> {
+    /// Returns the moments at which design tasks were done.
+    pub fn accepted_designs(&self) -> Vec<RecordedMoment> {
         let is_design = |part: &Part| matches!(part, Part::Goal(goal) if !goal.tests.is_empty());
         let designs = self.passed_items().filter(|(_, item, _)| is_design(&item.part));
-        designs.map(|(.., entry)| entry.position).collect()
+        designs.map(|(.., entry)| RecordedMoment::timed(entry.position, entry.at)).collect()
     }
 
     /// Returns the positions of history from the appearance of an item to its end, once it is over.

@@ -42,10 +42,9 @@ impl Player {
         self.runner.then("go to the publish", move |player| player.follow_from_publish(key, left));
     }
 
-    /// Follows the message of a link that has been replayed to its end.
-    pub(in crate::player) fn follow_linked(&mut self, link: &FollowedMessage) {
+    /// Follows the message of a link that has been replayed to its end, and goes to `position`.
+    pub(in crate::player) fn follow_linked(&mut self, link: &FollowedMessage, position: u64) {
         let Some(key) = MessageKey::linked(self.world(), link) else { return };
-        let position = link.position;
         self.view.select(Some(key.entity()));
         self.follow_from_publish(key, self.playback.timeline.cursor());
         self.runner.then_own("go to the linked moment", move |runner, playback| {
@@ -100,6 +99,7 @@ impl Player {
             PlayerCommand::Lesson(_)
             | PlayerCommand::Presentation(_)
             | PlayerCommand::Undo
+            | PlayerCommand::Redo
             | PlayerCommand::SwitchBranch(_) => {
                 self.runner.stop_following(&mut self.playback);
                 self.runner.then("execute", |player| player.execute(command));

@@ -3,9 +3,8 @@
 
 use windtunnel_engine::kernel::{BranchId, Time};
 use windtunnel_engine::world::Input;
-use windtunnel_lesson::ItemId;
-use windtunnel_lesson::Judgement;
 use windtunnel_lesson::design::TestResult;
+use windtunnel_lesson::{ItemId, Judgement, Playthrough};
 use windtunnel_model::lesson::{LessonView, NextStep};
 use windtunnel_panels::lesson_panel::test_result;
 
@@ -21,8 +20,8 @@ pub(crate) struct TestedDesign {
     pub(crate) start: Cursor,
     /// The moment from which their runs branch off.
     pub(crate) origin: Cursor,
-    /// The position in those runs at which the design is built, and the test begins.
-    pub(crate) built_at: u64,
+    /// The moment in those runs at which the design is built, and the test begins.
+    pub(crate) built_at: Cursor,
     /// The result of each test, in order.
     pub(crate) results: Vec<TestResult>,
 }
@@ -65,6 +64,12 @@ impl LessonRunner {
         })
     }
 
+    /// Returns whether a design task is open, and its tests have run on the design as it is now.
+    pub(crate) fn has_current_results(&self, timeline: &Timeline) -> bool {
+        self.playthrough().is_some_and(Playthrough::waits_for_design)
+            && self.tested_design().is_some_and(|design| !self.is_outdated(design, timeline))
+    }
+
     /// Marks the open design task as done, at the end of the lesson's branch.
     pub(crate) fn accept_design(&mut self, timeline: &Timeline) {
         if let Some(active) = self.on_branch(timeline) {
@@ -95,7 +100,10 @@ impl LessonRunner {
     /// Returns whether a watched run is still repeating the changes of the design, which are not its story.
     pub(crate) fn is_building_design(&self, timeline: &Timeline) -> bool {
         self.watched_test(timeline).is_some()
-            && self.design.as_ref().is_some_and(|it| timeline.world().position() <= it.built_at)
+            && self
+                .design
+                .as_ref()
+                .is_some_and(|it| timeline.world().position() <= it.built_at.position)
     }
 
     /// Returns the verdict of the watched test, once its run is over.

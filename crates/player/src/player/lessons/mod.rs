@@ -156,18 +156,23 @@ impl LessonRunner {
     /// Returns the position at which the current branch left the lesson's, directly or through other
     /// branches; none on the lesson's own.
     pub(super) fn left_at(&self, timeline: &Timeline) -> Option<u64> {
+        self.moment_of_leaving(timeline).map(|left| left.position)
+    }
+
+    /// Returns the moment of [`Self::left_at`].
+    fn moment_of_leaving(&self, timeline: &Timeline) -> Option<Cursor> {
         if self.is_on_branch(timeline) {
             return None;
         }
         let mut ancestor = timeline.branch();
-        let mut fork_position = u64::MAX;
+        let mut first_fork = Cursor { position: u64::MAX, at: Time::MAX };
         while Some(ancestor) != self.branch()
-            && let Some((parent, position)) =
-                timeline.history().branches().get(ancestor.0).and_then(|branch| branch.parent)
+            && let Some((parent, fork)) = timeline.parent_of(ancestor)
         {
-            (ancestor, fork_position) = (parent, fork_position.min(position));
+            ancestor = parent;
+            first_fork = first_fork.min(fork);
         }
-        Some(fork_position)
+        Some(first_fork)
     }
 
     /// Returns the current place in the lesson, without the learner's record.
@@ -175,8 +180,8 @@ impl LessonRunner {
         let play = self.playthrough()?;
         // A watched run begins with the changes of the design, which belong on the lesson's branch.
         let watched = self.watched_test(timeline).and(self.design.as_ref());
-        let built_at = watched.map(|design| design.built_at.min(timeline.world().position()));
-        let left = built_at.or_else(|| self.left_at(timeline));
+        let built_at = watched.map(|design| design.built_at.min(timeline.cursor()));
+        let left = built_at.or_else(|| self.moment_of_leaving(timeline)).map(Cursor::into);
         Some(Place { left, ..place_after(play, play.entries_read()) })
     }
 
@@ -435,6 +440,17 @@ impl LessonRunner {
             active.branch = timeline.branch();
             active.play.forget_after(timeline.world().position());
             active.version += 1;
+        }
+    }
+
+    /// Does what [`Self::forget_later`] does, after an undo has forked the branch `from`.
+    pub(super) fn take_back(&mut self, timeline: &Timeline, from: BranchId) {
+        self.forget_later(timeline, from);
+        if let Some(active) = self.on_branch(timeline) {
+            active.head = timeline.cursor();
+            active.log_len_at_attempt = None;
+            // The trial may be of a world with the undone input.
+            self.trial = None;
         }
     }
 

@@ -3,6 +3,7 @@
 //!
 //! It never touches the player on the stage, and does not know where saved runs are kept.
 
+mod lesson_replay;
 pub(super) mod opening;
 pub(super) mod replay;
 pub(super) mod session;

@@ -16,7 +16,8 @@ use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_model::Busy;
 use windtunnel_query::stores::files;
 
-use super::replay::{Replay, ReplayStatus};
+use super::lesson_replay::Matching;
+use super::replay::{Positions, Replay, ReplayStatus};
 use crate::player::command::LessonCommand;
 use crate::player::lessons::place::{find_choices, last_event};
 use crate::player::lessons::{LessonRunner, PrepareUntil};
@@ -27,11 +28,14 @@ use crate::player::runner::modes::{Mode, Showing, Until};
 use crate::player::timeline::Timeline;
 use crate::player::{LessonStart, OpenError, Opened, Player, SessionSource};
 
-/// The notice if a recorded session does not lead to exactly the same world.
+/// The notice if a recorded session has another outcome now, or a run of format 6 has other events.
 const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
      another version of the simulator.";
 /// The notice if a recorded session has only the code of its programs.
 const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only its code is here.";
+/// The notice if the recorded replies of programs do not fit the turns that this engine gives them.
+const REPLIES_NOTICE: &str = "The program's recorded run no longer fits this version of the simulator. Its code \
+     and your other actions are here.";
 /// The notice if a link was made in a lesson that began in another world.
 const OTHER_LESSON_NOTICE: &str =
     "The lesson has changed since this link was made. This is the shared run without the lesson.";
@@ -147,7 +151,7 @@ pub(crate) async fn open(
     if is_users_own {
         player.presentation.show_last_slide();
     }
-    let mut opened = Opened { player, is_complete: !status.is_stopped.get() };
+    let mut opened = Opened { player: *player, is_complete: !status.is_stopped.get() };
     if status.is_too_large.get() {
         let why = OpenError::TooLarge;
         opened.player.notice =
@@ -170,7 +174,8 @@ fn check_setup(world: &World) -> Result<(), OpenError> {
     refusal.map_or(Ok(()), Err)
 }
 
-/// The steps that all sources share.
+/// The steps that all sources share. They pass a player in a box, because each copy in a future would take
+/// much of the stack.
 #[derive(Clone, Copy)]
 struct Opener<'a> {
     meter: &'a Meter,
@@ -180,7 +185,7 @@ struct Opener<'a> {
 }
 
 impl Opener<'_> {
-    async fn open_link(self, run: &SavedRun) -> Result<Player, OpenError> {
+    async fn open_link(self, run: &SavedRun) -> Result<Box<Player>, OpenError> {
         let mut player = self.replay_session(run).await?;
         // The actions in a link are someone else's.
         player.playback.undo = UndoStack::default();
@@ -191,7 +196,7 @@ impl Opener<'_> {
         self,
         playground: Arc<Lesson>,
         start: LessonStart,
-    ) -> Result<Player, OpenError> {
+    ) -> Result<Box<Player>, OpenError> {
         let opener = Opener { playground: Some(&playground), ..self };
         let mut player = match start {
             // A link has its own world, in which the controls work as far as their names fit.
@@ -216,8 +221,8 @@ impl Opener<'_> {
         Ok(player)
     }
 
-    fn player(self, world: World) -> Player {
-        let mut player = Player::new(world);
+    fn player(self, world: World) -> Box<Player> {
+        let mut player = Box::new(Player::new(world));
         if let Some(playground) = self.playground {
             player.set_playground(Arc::clone(playground));
         }
@@ -232,25 +237,31 @@ impl Opener<'_> {
     }
 
     /// Builds the world of a run, and replays the run in it.
-    async fn replay_session(self, run: &SavedRun) -> Result<Player, OpenError> {
+    async fn replay_session(self, run: &SavedRun) -> Result<Box<Player>, OpenError> {
         let world = self.build_start(run).await?;
         Ok(self.replay_in(world, run).await)
     }
 
     /// Replays the inputs of a run in its starting world, and goes to the position that it shows.
-    async fn replay_in(self, world: World, run: &SavedRun) -> Player {
-        let mut player = self.player(world);
-        player.playback.set_choices(&run.choices);
-        player.playback.timeline.set_presentation(run.is_presented);
-        self.replay(run).run(&mut player.playback).await;
-        // The digest of a run is that of the world at its position.
-        self.show(&mut player, run.position).await;
-        player.notice = missing_or_changed_notice(run, player.world());
-        let shown = run.shown.unwrap_or(run.position);
-        self.show(&mut player, shown).await;
-        player.playback.undo.forget_from(shown);
+    async fn replay_in(self, world: World, run: &SavedRun) -> Box<Player> {
+        let run = &*run.starting_in(&world, self.meter).await;
+        let (mut player, mut found) = self.replay_once(world.clone(), run).await;
+        let replies_fit = found.replies_fit;
+        if !replies_fit && !self.status.is_stopped.get() {
+            drop(player);
+            (player, found) = self.replay_once(world, &run.clone().without_replies()).await;
+        }
+        // The digest of a run is that of the world at its end.
+        self.show(&mut player, found.end).await;
+        player.notice = if replies_fit {
+            missing_or_changed_notice(run, player.world())
+        } else {
+            Some(Notice::Text(REPLIES_NOTICE.to_owned()))
+        };
+        self.show(&mut player, found.shown).await;
+        player.playback.undo.forget_from(found.shown);
         if let Some(followed) = &run.followed {
-            player.follow_linked(followed);
+            player.follow_linked(followed, found.followed);
             self.finish_work(&mut player).await;
         }
         if self.status.is_stopped.get() {
@@ -259,20 +270,58 @@ impl Opener<'_> {
         player
     }
 
+    async fn replay_once(self, world: World, run: &SavedRun) -> (Box<Player>, Positions) {
+        let mut player = self.player(world);
+        player.playback.set_choices(&run.choices);
+        player.playback.timeline.set_presentation(run.is_presented);
+        let found = self.replay(run).run(&mut player.playback).await;
+        (player, found)
+    }
+
+    /// Replays a run with its lesson: exactly if that is possible, and otherwise by the content of its
+    /// inputs.
+    async fn replay_lesson(
+        self,
+        new_player: &impl Fn() -> Box<Player>,
+        run: &SavedRun,
+        place: &Place,
+        answers: &[Option<usize>],
+    ) -> Option<(Box<Player>, Positions)> {
+        for matching in [Matching::Exact, Matching::ByContent] {
+            let mut player = new_player();
+            let mut replay = self.replay(run);
+            if let Some(found) =
+                replay.run_in_lesson(&mut player.playback, place, answers, matching).await
+            {
+                return Some((player, found));
+            }
+        }
+        None
+    }
+
     async fn open_lesson(
         self,
         lesson: Arc<Lesson>,
         start: LessonStart,
-    ) -> Result<Player, OpenError> {
+    ) -> Result<Box<Player>, OpenError> {
         let world = lesson.build_world(self.meter).await?;
         let new_player = || {
             let play = Playthrough::new(Arc::clone(&lesson), &world);
             let timeline = Timeline::new(world.clone());
             let runner = LessonRunner::new(play, &timeline);
-            Player::with_playback(Playback::new(timeline, runner))
+            Box::new(Player::with_playback(Playback::new(timeline, runner)))
         };
         // The world is built: from here on, a stop keeps what has been restored.
         self.status.done.set(Some(0.0));
+        let start = match start {
+            LessonStart::Link(run) if run.start.as_deref() == Some(world.topology()) => {
+                LessonStart::Link(run.starting_in(&world, self.meter).await.into_owned())
+            }
+            LessonStart::Saved(run) => {
+                LessonStart::Saved(run.starting_in(&world, self.meter).await.into_owned())
+            }
+            LessonStart::Link(_) | LessonStart::Step(_) => start,
+        };
         let mut player = match start {
             LessonStart::Step(step) => self.open_at_step(new_player(), step).await,
             LessonStart::Link(run) => match &run.place {
@@ -300,12 +349,17 @@ impl Opener<'_> {
         Ok(player)
     }
 
-    async fn open_at_step(self, player: Player, step: usize) -> Player {
+    async fn open_at_step(self, player: Box<Player>, step: usize) -> Box<Player> {
         self.open_after_event(player, step, LessonEvent::Entered(step)).await
     }
 
     /// Goes to the moment after an event of a step, in the world of the reference run.
-    async fn open_after_event(self, mut player: Player, step: usize, event: LessonEvent) -> Player {
+    async fn open_after_event(
+        self,
+        mut player: Box<Player>,
+        step: usize,
+        event: LessonEvent,
+    ) -> Box<Player> {
         if event != LessonEvent::Entered(0) {
             player.skip_to(step, event, |_| {});
         }
@@ -316,38 +370,43 @@ impl Opener<'_> {
     /// Replays a link with its lesson. If the lesson behaves differently now, replays it beside the lesson.
     async fn open_lesson_link(
         self,
-        new_player: impl Fn() -> Player,
+        new_player: impl Fn() -> Box<Player>,
         link: &SavedRun,
         place: &Place,
-    ) -> Player {
-        let mut player = new_player();
-        let replay = self.replay(link);
-        if !replay.run_in_lesson(&mut player.playback, place, &[]).await {
-            player = new_player();
-            player.playback.leave_lesson();
-            self.replay(link).run(&mut player.playback).await;
-        }
-        self.resume(&mut player, link).await;
+    ) -> Box<Player> {
+        let (mut player, found) = match self.replay_lesson(&new_player, link, place, &[]).await {
+            Some(replayed) => replayed,
+            None => {
+                let mut player = new_player();
+                player.playback.leave_lesson();
+                let found = self.replay(link).run(&mut player.playback).await;
+                (player, found)
+            }
+        };
+        self.resume(&mut player, link, found.end).await;
         player
     }
 
     /// Restores a saved lesson, in the reference run's world if the learner's cannot be reproduced.
     async fn restore_lesson(
         self,
-        new_player: impl Fn() -> Player,
+        new_player: impl Fn() -> Box<Player>,
         lesson: &Lesson,
         run: &SavedRun,
         place: &Place,
-    ) -> Player {
+    ) -> Box<Player> {
         let answers = find_choices(lesson, place);
         let mut notice = run.has_only_code.then_some(ONLY_CODE_NOTICE);
-        let mut player = new_player();
-        let is_repeated =
-            self.replay(run).run_in_lesson(&mut player.playback, place, &answers).await;
         // After a change of the lesson, the same inputs can lead to another step.
-        let reached = player.playback.playthrough().map_or(0, Playthrough::furthest_step);
-        if is_repeated && (reached >= place.furthest || self.status.is_stopped.get()) {
-            self.resume(&mut player, run).await;
+        let is_far_enough = |player: &Player| {
+            let reached = player.playback.playthrough().map_or(0, Playthrough::furthest_step);
+            reached >= place.furthest || self.status.is_stopped.get()
+        };
+        let replayed = self.replay_lesson(&new_player, run, place, &answers).await;
+        let mut player;
+        if let Some((replayed, found)) = replayed.filter(|(player, _)| is_far_enough(player)) {
+            player = replayed;
+            self.resume(&mut player, run, found.end).await;
         } else {
             let event = last_event(lesson, place);
             player = self.open_after_event(new_player(), place.furthest, event).await;
@@ -369,21 +428,25 @@ impl Opener<'_> {
             self.settle(&mut player).await;
         }
         player.playback.lesson.restore_help(&place.record.help);
+        if place.record.has_tested_design {
+            player.test_design(|_| {});
+            self.settle(&mut player).await;
+        }
         player.notice = notice.map(|text| Notice::Text(text.to_owned()));
         player
     }
 
-    /// Shows the position of a link in a lesson that was replayed.
-    async fn resume(self, player: &mut Player, link: &SavedRun) {
+    /// Shows the end of a link, which is at the position `end`, in a lesson that was replayed.
+    async fn resume(self, player: &mut Player, link: &SavedRun, end: u64) {
         if player.playback.is_in_lesson() {
             player.playback.undo = UndoStack::default();
         }
         // The replayed lesson may have run past the link's position. Then the rest is shown from that
         // position on.
-        let has_done_more = player.world().position() > link.position;
+        let has_done_more = player.world().position() > end;
         player.runner.pause(&mut player.playback);
         if has_done_more {
-            self.show(player, link.position).await;
+            self.show(player, end).await;
         }
         player.notice = missing_or_changed_notice(link, player.world());
         if has_done_more {
@@ -392,8 +455,8 @@ impl Opener<'_> {
         self.settle(player).await;
     }
 
-    fn replay(&self, link: &SavedRun) -> Replay<'_> {
-        Replay { inputs: link.inputs(), end: link.position, meter: self.meter, status: self.status }
+    fn replay<'b>(&'b self, run: &'b SavedRun) -> Replay<'b> {
+        Replay::new(run, self.meter, self.status)
     }
 
     /// Goes to a position, unless the opening was stopped.

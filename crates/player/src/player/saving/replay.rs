@@ -1,21 +1,23 @@
-//! Replays a recorded session: applies its inputs again, at their recorded positions.
+//! Replays a saved run in a playback: applies its inputs again, at their times.
 
 use std::cell::Cell;
 
 use windtunnel_console::Drive;
-use windtunnel_engine::kernel::{InputReplayer, LoggedInput, Meter, Replayed, Time};
+use windtunnel_engine::kernel::{
+    InputReplayer, LoggedInput, Meter, RecordedMoment, Replayed, Span,
+};
 use windtunnel_engine::world::{Input, World};
-use windtunnel_lesson::WaitReason;
-use windtunnel_lesson::place::{Decision, Place};
+use windtunnel_lesson::saved_run::SavedRun;
 
-use crate::player::lessons::place::has_reached;
 use crate::player::narration::recorder::Purpose;
 use crate::player::playback::Playback;
-use crate::player::playback::undo::{UndoEntry, UndoStack};
+use crate::player::playback::undo::UndoEntry;
 use crate::player::runner::modes::{AtTurn, Lookahead, LookaheadEnd, Until};
 
-/// The limit of engine steps and stops while a lesson is replayed; far more than any lesson has.
-const MAX_LESSON_ITERATIONS: usize = 2_000_000;
+/// The longest time for which the last action of a run without an end time may go on.
+const MAX_LAST_ACTION_TIME: Span = Span::secs(30);
+/// The number of steps between two checks whether that action is over. A check inspects every frame.
+const STEPS_PER_CHECK: u64 = 8;
 /// The bytes by which the last step of a session, and the inputs that follow from it, may exceed
 /// `World::MAX_MEMORY`.
 const MEMORY_MARGIN: u64 = 50_000_000;
@@ -31,104 +33,108 @@ pub(crate) struct ReplayStatus {
     pub(super) is_too_large: Cell<bool>,
 }
 
-/// The inputs of a session, and the position at which it ends.
+/// The replay of a saved run.
 #[derive(Debug)]
-pub(crate) struct Replay<'a> {
-    pub(crate) inputs: Vec<LoggedInput<Input>>,
-    pub(crate) end: u64,
-    pub(crate) meter: &'a Meter,
-    pub(crate) status: &'a ReplayStatus,
+pub(super) struct Replay<'a> {
+    pub(super) run: &'a SavedRun,
+    pub(super) replayer: InputReplayer<Input>,
+    /// The recorded position at which the replay is complete, for its progress.
+    last_position: u64,
+    meter: &'a Meter,
+    status: &'a ReplayStatus,
 }
 
-impl Replay<'_> {
-    /// Replays the inputs that the playback does not have yet, and the events after the last one.
-    pub(crate) async fn run(&self, playback: &mut Playback) {
-        let inputs = self.inputs.iter().skip(playback.timeline.inputs().len()).cloned();
-        let mut replayer = InputReplayer::new(inputs, self.end);
+/// The positions that the moments of a saved run have in its replay.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Positions {
+    pub(super) end: u64,
+    pub(super) shown: u64,
+    /// The position at which the followed message is shown.
+    pub(super) followed: u64,
+    /// False if a program's recorded reply came when the program had no turn.
+    pub(super) replies_fit: bool,
+}
+
+impl Positions {
+    /// Returns the positions of a run that shows its end.
+    pub(super) const fn at(end: u64) -> Self {
+        Self { end, shown: end, followed: end, replies_fit: true }
+    }
+}
+
+impl<'a> Replay<'a> {
+    pub(super) fn new(run: &'a SavedRun, meter: &'a Meter, status: &'a ReplayStatus) -> Self {
+        let last_input = run.inputs().last().map_or(0, |logged| logged.position);
+        let last_position = run.end.position.max(last_input);
+        Self { run, replayer: run.replayer(), last_position, meter, status }
+    }
+
+    /// Replays the inputs that are left, and the events after the last one.
+    pub(super) async fn run(&mut self, playback: &mut Playback) -> Positions {
+        let run = self.run;
+        let followed = run.followed.as_ref().map(|followed| followed.shown);
+        // A moment at the end stays there, wherever the end is now.
+        let before_end =
+            |moment: Option<RecordedMoment>| moment.filter(|it| it.position != run.end.position);
+        let moments = [Some(run.end), before_end(run.shown), before_end(followed)];
+        let mut found = [None; 3];
+        let mut replies_fit = true;
+        let mut has_moved = false;
         while self.await_turn(playback).await {
             let (position, next_at) = (playback.world().position(), playback.next_at());
-            match replayer.advance_with(position, next_at, || playback.advance().is_some()) {
-                Replayed::Step => {}
-                Replayed::Input(logged) => apply(playback, &logged),
-                Replayed::End => return self.complete_presentation(playback).await,
+            for (moment, found) in moments.iter().zip(&mut found) {
+                if found.is_none()
+                    && moment.is_some_and(|it| self.replayer.has_reached(it, position, next_at))
+                {
+                    *found = Some(position);
+                }
             }
+            match self.replayer.advance_with(position, next_at, || playback.advance().is_some()) {
+                Replayed::Step => {}
+                Replayed::Input(logged) => {
+                    has_moved |= logged.position != position;
+                    replies_fit &= is_awaited(&logged.input, playback.world());
+                    apply(playback, &logged);
+                }
+                Replayed::End if run.is_presented => {
+                    self.complete_presentation(playback).await;
+                    break;
+                }
+                Replayed::End => {
+                    if run.end.at.is_none()
+                        && (has_moved || !run.is_reproduced_by(playback.world()))
+                    {
+                        self.finish_last_action(playback).await;
+                        found[0] = None;
+                    }
+                    break;
+                }
+            }
+        }
+        let [end, shown, followed] = found;
+        let end = end.unwrap_or(playback.world().position());
+        Positions {
+            end,
+            shown: shown.unwrap_or(end),
+            followed: followed.unwrap_or(end),
+            replies_fit,
         }
     }
 
-    /// Replays a session that was recorded in a lesson, and lets the lesson follow. Inputs that were applied
-    /// beside the lesson are applied beside it again. Questions beyond `answers` are declined. Returns false
-    /// if the lesson behaves differently than it did then.
-    pub(super) async fn run_in_lesson(
-        &self,
-        playback: &mut Playback,
-        place: &Place,
-        answers: &[Option<usize>],
-    ) -> bool {
-        let mut checked_inputs = 0;
-        let mut log_len_at_task = None;
-        for _ in 0..MAX_LESSON_ITERATIONS {
-            if !self.await_turn(playback).await {
-                return true;
+    /// Runs the effects of the last action. Without an end time, another engine's count of steps may end
+    /// before them.
+    async fn finish_last_action(&self, playback: &mut Playback) {
+        let Some(last) = playback.timeline.inputs().last() else { return };
+        let limit = last.at + MAX_LAST_ACTION_TIME;
+        let mut steps = 0u64;
+        while self.await_turn(playback).await {
+            let is_over =
+                steps.is_multiple_of(STEPS_PER_CHECK) && playback.action_state().is_over();
+            if is_over || !playback.step(limit) {
+                return;
             }
-            playback.poll_lesson();
-            let applied = playback.timeline.inputs();
-            // Inputs after the shared moment were not shared.
-            if applied.iter().zip(&self.inputs).skip(checked_inputs).any(|(now, then)| now != then)
-            {
-                return false;
-            }
-            checked_inputs = applied.len();
-            let here = playback.timeline.world().position();
-            let next = self.inputs.get(checked_inputs).filter(|logged| logged.position <= here);
-            let Some(play) = playback.lesson.playthrough() else { return false };
-            let waiting = play.waiting();
-            let has_read = has_reached(play, place);
-            if has_read && place.left.is_some_and(|left| left <= here) {
-                playback.undo = UndoStack::default();
-                playback.leave_lesson();
-                self.run(playback).await;
-                return true;
-            }
-            if !has_read
-                && play.waits_for_design()
-                && place.designs.get(play.accepted_designs().len()).is_some_and(|at| *at <= here)
-            {
-                playback.accept_design();
-                continue;
-            }
-            let has_only_events_left = has_read && checked_inputs >= self.inputs.len();
-            if has_only_events_left && here >= self.end {
-                return true;
-            }
-            let decision = if playback.lesson.waits_for_engine(&playback.timeline) {
-                None
-            } else {
-                place.decisions.get(play.decisions().count()).copied()
-            };
-            if let Some(decision) = decision.filter(|decision| decision.position <= here) {
-                if !idle_towards(playback, decision.at) && !decide(playback, decision, answers) {
-                    return false;
-                }
-            } else if matches!(waiting, None | Some(WaitReason::Stuck)) || here > self.end {
-                return false;
-            } else if let Some(logged) = next {
-                // The input may be the lesson's own, which it applies itself once its wait is over.
-                if idle_towards(playback, logged.at) {
-                    continue;
-                }
-                // A task begins a part, or its moments would be dropped as repeats of the lesson's own.
-                let log_len = Some(playback.lesson.log_len());
-                if matches!(waiting, Some(WaitReason::Goal(_))) && log_len != log_len_at_task {
-                    log_len_at_task = log_len;
-                    playback.flush_moments();
-                }
-                playback.lesson.replay_input();
-                playback.apply_input(logged.input.clone());
-            } else if !playback.step(Time::MAX) {
-                return false;
-            }
+            steps += 1;
         }
-        false
     }
 
     /// Runs the effects of the last action of a presentation, whose link ends with that action.
@@ -155,11 +161,10 @@ impl Replay<'_> {
     }
 
     /// Reports the progress, and waits until it may take a step. Returns false if it must end instead.
-    async fn await_turn(&self, playback: &Playback) -> bool {
+    pub(super) async fn await_turn(&self, playback: &Playback) -> bool {
         let start = playback.timeline.history().start_position();
-        let last = self.inputs.last().map_or(0, |logged| logged.position);
         let done = playback.timeline.world().position().saturating_sub(start) as f64;
-        let total = self.end.max(last).saturating_sub(start).max(1) as f64;
+        let total = self.last_position.saturating_sub(start).max(1) as f64;
         self.status.done.set(Some((done / total).min(1.0)));
         self.meter.pause().await;
         if playback.timeline.world().memory() > World::MAX_MEMORY + MEMORY_MARGIN {
@@ -170,33 +175,11 @@ impl Replay<'_> {
     }
 }
 
-/// Repeats a decision of the learner. Returns false if the lesson does not wait for one.
-fn decide(playback: &mut Playback, decision: Decision, answers: &[Option<usize>]) -> bool {
-    playback.flush_moments();
-    let Playback { lesson, timeline, .. } = playback;
-    let Some(play) = lesson.playthrough() else { return false };
-    let needs_tests = play.waits_for_exercise() || play.waits_for_design();
-    match play.waiting() {
-        Some(WaitReason::Next) => lesson.enter_next_step(timeline.world()),
-        Some(WaitReason::Choice(item)) => {
-            let answer = answers.get(play.answers().count()).copied().flatten();
-            lesson.choose(item, answer)
-        }
-        Some(WaitReason::Goal(_)) if decision.has_looked && !needs_tests => {
-            lesson.replay_look(timeline.world());
-            true
-        }
-        Some(WaitReason::Goal(_)) => lesson.do_task(timeline.world()),
-        _ => false,
-    }
-}
-
-/// Lets time pass up to `at`, or until the lesson must be polled. Returns whether any time has passed.
-fn idle_towards(playback: &mut Playback, at: Time) -> bool {
-    let before = playback.world().now();
-    let wake = playback.lesson.wakes_at(&playback.timeline).filter(|wake| *wake > before);
-    playback.timeline.idle_until(wake.map_or(at, |wake| wake.min(at)));
-    playback.world().now() > before
+/// Returns false for the reply of a program that has no turn.
+pub(super) fn is_awaited(input: &Input, world: &World) -> bool {
+    let Input::Program { client, .. } = input else { return true };
+    let program = world.process(client).and_then(|process| world.program(process));
+    !input.is_reply() || program.is_some_and(|program| program.turns().due().is_some())
 }
 
 /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command, or the

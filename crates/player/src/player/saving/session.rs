@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::{BranchId, LoggedInput};
+use windtunnel_engine::kernel::{BranchId, LoggedInput, RecordedMoment};
 use windtunnel_engine::world::{Input, Topology, World};
 use windtunnel_lesson::ItemId;
 use windtunnel_lesson::limits::Limits;
@@ -13,6 +13,7 @@ use windtunnel_model::Following;
 use crate::player::lessons::place::place_after;
 use crate::player::playback::Playback;
 use crate::player::runner::Runner;
+use crate::player::timeline::Cursor;
 use crate::player::{LessonStart, Player, SessionSource};
 
 /// A fingerprint of a session, which changes when there is something new to save.
@@ -25,6 +26,7 @@ pub struct SessionFingerprint {
     /// The length of the lesson's log, which has the answers too.
     lesson_log: usize,
     has_passed_test: bool,
+    has_tested_design: bool,
 }
 
 impl SessionFingerprint {
@@ -43,6 +45,7 @@ impl Playback {
             action: self.inputs().iter().rfind(|it| !it.input.is_reply()).map(|it| it.position),
             lesson_log: self.lesson.log_len(),
             has_passed_test: self.lesson.has_passed_test(),
+            has_tested_design: self.lesson.tested_design().is_some(),
         }
     }
 
@@ -70,7 +73,7 @@ impl Playback {
         let timeline = &self.timeline;
         if let Some((key, Following::Active)) = timeline.highlighted_message(None) {
             let mut run = self.run_to(timeline.history().head()).at_place(self.linked_playground());
-            run.followed = Some(key.for_link(self.world().position()));
+            run.followed = Some(key.for_link(RecordedMoment::now(self.world())));
             return run.without_program_run_if_over(Limits::LINK);
         }
         let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
@@ -87,7 +90,7 @@ impl Playback {
         }
         let history = self.timeline.history();
         let run = self.run_to(history.head()).without_program_run_if_over(Limits::LINK);
-        Some(run.at_place(self.linked_playground()).from_start(history.start_position()))
+        Some(run.at_place(self.linked_playground()).from_start(0))
     }
 
     /// Returns the place by which a link names the playground. Another browser could not load a third party's
@@ -98,7 +101,8 @@ impl Playback {
 
     /// Returns the run up to a world of this branch, with the user's choices.
     fn run_to(&self, world: &World) -> SavedRun {
-        let mut run = SavedRun::new(self.start_topology(), self.inputs(), world);
+        let mut run = SavedRun::new(self.start_topology(), self.inputs(), world)
+            .with_untied_inputs(self.timeline.untied_inputs(self.timeline.branch()));
         run.choices.clone_from(&self.choices);
         run
     }
@@ -108,27 +112,29 @@ impl Playback {
         let mut run;
         // After a reload, a presentation goes on.
         if let Some((inputs, left)) = self.interrupted_presentation() {
-            let end = inputs.last().map_or(left, |last| left.max(last.position + 1));
-            run = SavedRun::up_to(self.start_topology(), inputs, end);
-            run.shown = Some(left);
+            let after_last =
+                inputs.last().map(|last| Cursor { position: last.position + 1, at: last.at });
+            let end = after_last.map_or(left, |after_last| left.max(after_last));
+            run = SavedRun::up_to(self.start_topology(), inputs, end.into());
+            run.shown = Some(left.into());
         } else {
             run = self.run_to(self.timeline.history().head());
-            run.shown = Some(self.world().position());
+            run.shown = Some(RecordedMoment::now(self.world()));
         }
         run.is_presented = self.timeline.presentation().is_some();
         run.at_place(self.playground().map(|it| it.first_place()))
     }
 
-    /// Returns the inputs of a presentation and the position at which the speaker left it, while something is
+    /// Returns the inputs of a presentation and the moment at which the speaker left it, while something is
     /// tried out beside it.
-    pub(crate) fn interrupted_presentation(&self) -> Option<(&[LoggedInput<Input>], u64)> {
+    pub(crate) fn interrupted_presentation(&self) -> Option<(&[LoggedInput<Input>], Cursor)> {
         let timeline = &self.timeline;
         if !timeline.is_off_presentation() {
             return None;
         }
         let presentation = timeline.presentation()?;
         let branch = timeline.history().branches().get(presentation.0)?;
-        Some((&branch.inputs, self.undo.left_at(presentation)?.position))
+        Some((&branch.inputs, self.undo.left_at(presentation)?))
     }
 
     /// Returns the source that begins the same lesson, playground or world again.
@@ -147,7 +153,7 @@ impl Playback {
         // The run of a test can be made again, so the design is saved in its place.
         place.left.take_if(|_| lesson.watched_test(timeline).is_some());
         let mut branch = timeline.branch();
-        let mut position = timeline.world().position();
+        let mut end = RecordedMoment::now(timeline.world());
         if place.left.is_none() {
             // A step that is still being shown is saved as the end of the previous one, so that it plays
             // again.
@@ -156,16 +162,18 @@ impl Playback {
             // All of the lesson, even if the reader has gone back in it.
             place = place_after(play, play.log().len());
             branch = lesson.branch()?;
-            position =
-                if before_step.is_some() { lesson.step_start() } else { lesson.head()?.position };
+            let cursor = if before_step.is_some() { lesson.start_of_step() } else { lesson.head() };
+            end = cursor?.into();
         }
         place.record = LearnerRecord {
             choices: current.saved_choices(),
             has_passed: lesson.has_passed_test(),
+            has_tested_design: place.left.is_none() && lesson.has_current_results(timeline),
             help: lesson.saved_help(),
         };
         let inputs = &timeline.history().branches().get(branch.0)?.inputs;
-        Some(SavedRun::up_to(self.start_topology(), inputs, position).at_place(Some(place)))
+        let run = SavedRun::up_to(self.start_topology(), inputs, end);
+        Some(run.with_untied_inputs(timeline.untied_inputs(branch)).at_place(Some(place)))
     }
 }
 

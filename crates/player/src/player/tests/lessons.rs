@@ -232,7 +232,7 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
         let mut again = opened(&link);
         let was = player.panel();
         let is = again.panel();
-        assert!(link.is_reproduced_by(again.world()), "before {command:?}");
+        assert_eq!(again.world().digest(), player.world().digest(), "before {command:?}");
         assert_eq!((was.step, was.next, was.is_free), (is.step, is.next, false), "{command:?}");
         assert_eq!(was.items.len(), is.items.len(), "before {command:?}");
         player.play_lesson(command);
@@ -241,7 +241,7 @@ fn a_link_from_anywhere_in_a_lesson_leads_there() {
     player.dispatch(PlayerCommand::StepBack);
     let link = share_link(&player);
     let mut again = opened(&link);
-    assert!(link.is_reproduced_by(again.world()));
+    assert_eq!(again.world().digest(), player.world().digest());
     assert!(!again.panel().is_free);
 }
 
@@ -254,7 +254,7 @@ fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
     player.dispatch(PlayerCommand::HopForward);
     let link = share_link(&player);
     let mut again = opened(&link);
-    assert!(link.is_reproduced_by(again.world()));
+    assert_eq!(again.world().digest(), player.world().digest());
     assert!(again.panel().is_free);
     again.play_lesson(Return);
     let back = again.panel();

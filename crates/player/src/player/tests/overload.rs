@@ -2,7 +2,7 @@
 //! and every save can be restored.
 
 use windtunnel_engine::client::{Call, Draft};
-use windtunnel_engine::kernel::{BranchId, Rng, Work};
+use windtunnel_engine::kernel::{BranchId, RecordedMoment, Rng, Work};
 use windtunnel_engine::world::faults::PAUSE;
 use windtunnel_engine::world::{KEYFRAME_INTERVAL, Setup};
 use windtunnel_lesson::TEMPLATE;
@@ -290,7 +290,7 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let client = || "checkout".to_owned();
     let mut topology = worlds::one_order();
     topology.setup.extend((0..190).map(|_| Setup { client: client(), call: publish(10_000, 1) }));
-    let link = SessionSource::Link(SavedRun::up_to(&topology, &[], 0));
+    let link = SessionSource::Link(SavedRun::up_to(&topology, &[], RecordedMoment::untimed(0)));
     let why = open_within_budget(link.clone(), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("300000 simulator events"), "{why}");
     assert_eq!(open_within_budget(link, 2).unwrap_err(), OpenError::Stopped);
@@ -302,7 +302,7 @@ fn a_link_that_is_too_large_gets_an_error_that_names_the_limit() {
     let link = SavedRun::up_to(
         page.player.playback.start_topology(),
         &Vec::from_iter((0..50).map(logged)),
-        u64::MAX,
+        RecordedMoment::untimed(u64::MAX),
     );
     let why = open_within_budget(SessionSource::Link(link), usize::MAX).unwrap_err().to_string();
     assert!(why.contains("400 MB"), "{why}");
@@ -315,7 +315,7 @@ fn headers_count_as_much_as_a_payload() {
     let mut topology = worlds::one_order();
     let call = Call::Publish { message, count: 10_000 };
     topology.setup.push(Setup { client: "checkout".to_owned(), call });
-    let link = SessionSource::Link(SavedRun::up_to(&topology, &[], 0));
+    let link = SessionSource::Link(SavedRun::up_to(&topology, &[], RecordedMoment::untimed(0)));
     let why = open_within_budget(link, usize::MAX).unwrap_err().to_string();
     assert!(why.contains("at most 64 MiB"), "{why}");
 }
@@ -328,8 +328,11 @@ fn frames_that_wait_for_a_frozen_server_fill_the_memory_too() {
     let inputs = std::iter::once(PAUSE.at("us-east/n1")).chain(std::iter::repeat_n(burst, 20));
     let logged =
         (position..).zip(inputs).map(|(position, input)| LoggedInput { position, at, input });
-    let link =
-        SavedRun::up_to(page.player.playback.start_topology(), &Vec::from_iter(logged), 1_000_000);
+    let link = SavedRun::up_to(
+        page.player.playback.start_topology(),
+        &Vec::from_iter(logged),
+        RecordedMoment::untimed(1_000_000),
+    );
     assert_eq!(
         open_within_budget(SessionSource::Link(link), usize::MAX).unwrap_err(),
         OpenError::TooLarge

@@ -1,5 +1,7 @@
 //! Sessions and presentations that are restored from links.
 
+use windtunnel_engine::kernel::RecordedMoment;
+
 use super::*;
 
 /// Returns a player in whose session a message was published and stored.
@@ -47,7 +49,7 @@ fn page_down_leads_back_to_a_presentation() {
     player.play_out(PlayerCommand::ApplyInput(CRASH.at("worker-1")));
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("Page down")));
     let (kept, left) = player.playback.interrupted_presentation().unwrap();
-    assert_eq!((kept, left), (&*link.inputs(), position));
+    assert_eq!((kept, left.position), (&*link.inputs(), position));
     player.dispatch(PlayerCommand::NextPart);
     assert_eq!(player.world().position(), position);
     assert!(player.view_model().notice.is_some_and(|notice| notice.contains("worker-1")));
@@ -69,7 +71,7 @@ fn restoring_can_be_stopped_and_notices_another_engine() {
     let session = session();
     let link = link_of(&session);
     let mut presented = link.clone();
-    presented.shown = Some(0);
+    presented.shown = Some(RecordedMoment::untimed(0));
     presented.is_presented = true;
     let mut opening = Opening::new(SessionSource::Saved(presented));
     while opening.progress().done.is_none_or(|done| done < 0.1) {
@@ -80,7 +82,7 @@ fn restoring_can_be_stopped_and_notices_another_engine() {
     assert!(
         player.playback.timeline.presentation().is_none() && !player.playback.inputs().is_empty()
     );
-    assert!(player.world().position() < link.position);
+    assert!(player.world().position() < link.end.position);
     assert!(player.view_model().notice.unwrap().contains("You stopped"));
     // The world at the end had an input.
     let other =

@@ -2,7 +2,7 @@
 //! action, or of a stretch in which the user only watches.
 
 use windtunnel_captions::{MIN_NOTABLE_WEIGHT, Story, StoryKind, StoryRole, Topic};
-use windtunnel_engine::kernel::{EventId, EventKind, Span, Time};
+use windtunnel_engine::kernel::{EventId, EventKind, RecordedMoment, Span, Time};
 use windtunnel_engine::world::Event;
 use windtunnel_events::step_index::Hop;
 use windtunnel_query::events::causes::causes;
@@ -18,6 +18,12 @@ const RECENT_CAUSES: usize = 16;
 pub(crate) struct Cursor {
     pub(crate) position: u64,
     pub(crate) at: Time,
+}
+
+impl From<Cursor> for RecordedMoment {
+    fn from(cursor: Cursor) -> Self {
+        Self::timed(cursor.position, cursor.at)
+    }
 }
 
 /// The reason to tell a moment.

@@ -39,7 +39,7 @@ impl Testing {
                 branch,
                 start,
                 origin: Cursor { position: design.origin.position, at: design.origin.at },
-                built_at: design.world().position(),
+                built_at: Cursor { position: design.world().position(), at: design.world().now() },
                 results: Vec::new(),
             };
             for test in &tests {

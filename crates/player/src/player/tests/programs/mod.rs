@@ -261,8 +261,8 @@ fn code_from_a_link_waits_for_run_and_the_world_does_not_wait_for_it() {
     page.start(FOR_EVER);
     page.go_to(page.player.playback.end_time() + Span::millis(2_500));
     let link = SavedRun::decode(&page.player.playback.link().encode()).unwrap();
-    let mut other = Page::with_player(open_link(link.clone()));
-    assert!(link.is_reproduced_by(other.player.world()));
+    let mut other = Page::with_player(open_link(link));
+    assert_eq!(other.player.world().digest(), page.player.world().digest());
     assert_eq!(other.player.view_model().notice, None);
     let later = other.player.playback.end_time() + Span::secs(5);
     other.go_to(later);

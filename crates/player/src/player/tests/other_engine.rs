@@ -1,0 +1,246 @@
+//! A saved run opens whole in an engine that takes other steps than the one that saved it.
+//!
+//! Two changes stand for such an engine: every saved count of steps is altered, or the world gets an app that
+//! takes steps all the time and affects nothing else.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::ClientSpec;
+use windtunnel_engine::world::results::Count;
+use windtunnel_lesson::playground;
+use windtunnel_lesson::saved_run;
+use windtunnel_testing::sweep_size;
+
+use super::programs::fake::Page;
+use super::random_controls::Visitor;
+use super::*;
+use crate::LessonCommand::{Choose, Next};
+use crate::sample_lesson::small_lesson;
+
+/// The percentages to which the counts of steps are scaled.
+const PERCENTAGES: [u64; 4] = [80, 95, 105, 120];
+const IDLE_APP: &str = "idler";
+
+/// Returns what a user sees of a world: its streams, its consumers and *Results*.
+fn outcome(world: &World) -> Vec<String> {
+    let mut lines = Vec::new();
+    for stream in world.streams() {
+        let Some(store) = stream.best().map(|replica| replica.stream.store()) else { continue };
+        for message in (store.first_seq()..=store.last_seq()).filter_map(|seq| store.get(seq)) {
+            let (seq, size) = (message.seq, message.payload.len());
+            lines.push(format!("{} #{seq} {} {size}", stream.name, message.subject));
+        }
+    }
+    for consumer in world.consumers().iter().filter(|consumer| !consumer.is_hidden()) {
+        let info = world.consumer_info(consumer.cluster, consumer.stream, consumer.name);
+        let seqs = info.map(|info| (info.delivered.stream_seq, info.ack_floor.stream_seq));
+        lines.push(format!("{}/{} {seqs:?}", consumer.stream, consumer.name));
+    }
+    let results = world.results();
+    lines.extend(Count::ALL.map(|count| format!("{count:?} {}", results.count(count))));
+    lines
+}
+
+/// Returns a run with its counts of steps scaled, as an engine with more or fewer steps would have saved it.
+fn with_scaled_steps(run: &SavedRun, percent: u64) -> SavedRun {
+    let inputs: Vec<u64> = run.inputs().iter().map(|logged| logged.position).collect();
+    // An input itself always takes one position.
+    let scale = |position: u64| {
+        let earlier = inputs.partition_point(|input| *input < position) as u64;
+        (position - earlier) * percent / 100 + earlier
+    };
+    let mut json = serde_json::to_value(run).unwrap();
+    let mut previous = 0;
+    for (row, position) in json["i"].as_array_mut().into_iter().flatten().zip(&inputs) {
+        row[0] = json!(scale(*position) - previous);
+        previous = scale(*position);
+    }
+    let decisions = (0..run.place.as_ref().map_or(0, |place| place.decisions.len()))
+        .map(|index| format!("/l/decisions/{index}/p"));
+    let moments = ["/p/p", "/o/p", "/l/left/p", "/f/shown/p", "/w/p/p"].map(str::to_owned);
+    for pointer in decisions.chain(moments) {
+        if let Some(position) = json.pointer_mut(&pointer) {
+            *position = json!(scale(position.as_u64().unwrap()));
+        }
+    }
+    from_json(&json)
+}
+
+/// Returns an app for a run's world that publishes, without an ack, where nothing listens.
+fn idle_app(run: &SavedRun) -> ClientSpec {
+    let file = format!(
+        "---\ntitle: Idle\nsummary: Idle.\nminutes: 1\ntopology:\n  idle: n1\napps:\n  \
+         {IDLE_APP}: idle publisher subject=idle every=130ms ack=no\n---\n\n## Idle\n\nIdle.\n"
+    );
+    let apps = &parse_lesson(&file).topology.clients;
+    let app = apps.iter().find(|app| app.name == IDLE_APP).unwrap().clone();
+    ClientSpec { cluster: run.topology().unwrap().clusters[0].name.clone(), ..app }
+}
+
+/// Returns a run that adds the idle app just before its first input.
+fn with_idle_steps(run: &SavedRun) -> SavedRun {
+    let mut json = serde_json::to_value(run).unwrap();
+    let rows = json["i"].as_array_mut().unwrap();
+    let (steps, nanos) = (rows[0][0].as_u64().unwrap(), rows[0][1].clone());
+    (rows[0][0], rows[0][1]) = (json!(1), json!(0));
+    rows.insert(0, json!([steps - 1, nanos, Input::AddClient(idle_app(run)), true]));
+    from_json(&json)
+}
+
+fn from_json(json: &Value) -> SavedRun {
+    let text = saved_run::to_text(json, Limits::FILE).unwrap();
+    SavedRun::decode_within(&text, Limits::FILE).unwrap()
+}
+
+fn open_saved(run: SavedRun) -> Player {
+    Player::open(SessionSource::Saved(run)).unwrap()
+}
+
+/// Returns each input with its time, except the one that adds the idle app.
+fn actions(player: &Player) -> Vec<(Time, Input)> {
+    let is_idle = |input: &Input| matches!(input, Input::AddClient(app) if app.name == IDLE_APP);
+    let inputs = player.playback.inputs().iter().filter(|logged| !is_idle(&logged.input));
+    inputs.map(|logged| (logged.at, logged.input.clone())).collect()
+}
+
+fn check_random_runs(seeds: Range<u64>) {
+    for seed in seeds {
+        for published in &playground::ALL[..7] {
+            let mut visitor = Visitor::new(*published, seed);
+            for _ in 0..8 {
+                visitor.enter_or_press(None);
+                let ms = [0, 300, 1_000, 3_000][visitor.below(4)];
+                visitor.pass(ms);
+            }
+            let Visitor { player, log, .. } = visitor;
+            let run = player.save(Limits::SAVED);
+            assert_eq!(
+                open_saved(run.clone()).world().digest(),
+                player.world().digest(),
+                "{log:#?}"
+            );
+            let scaled = PERCENTAGES.map(|percent| with_scaled_steps(&run, percent));
+            for (change, other) in scaled.into_iter().chain([with_idle_steps(&run)]).enumerate() {
+                let mut other = open_saved(other);
+                assert_eq!(actions(&other), actions(&player), "change {change}: {log:#?}");
+                assert_eq!(
+                    outcome(other.world()),
+                    outcome(player.world()),
+                    "change {change}: {log:#?}"
+                );
+                let notice = other.view_model().notice.unwrap_or_default();
+                assert!(!notice.contains("another version"), "change {change}: {log:#?}");
+                if change == PERCENTAGES.len() {
+                    assert!(other.world().position() > player.world().position(), "{log:#?}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_random_run_has_the_same_outcome_in_another_engine() {
+    check_random_runs(0..1);
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn many_random_runs_have_the_same_outcome_in_another_engine() {
+    check_random_runs(seeds::chosen_or(1..1 + sweep_size(4)));
+}
+
+#[test]
+fn the_shown_moment_keeps_its_time() {
+    let mut player = open_playground("replicas");
+    for _ in 0..3 {
+        player.play_line("nats pub -J orders.new x");
+    }
+    for _ in 0..3 {
+        player.complete(PlayerCommand::StepBack);
+    }
+    let run = player.save(Limits::SAVED);
+    assert!(run.shown.unwrap().position < run.end.position);
+    for other in [with_scaled_steps(&run, 80), with_scaled_steps(&run, 120), with_idle_steps(&run)]
+    {
+        let other = open_saved(other);
+        assert_eq!(other.world().now(), player.world().now());
+        assert_eq!(actions(&other), actions(&player));
+    }
+}
+
+#[test]
+fn a_longer_setup_delays_all_actions_alike() {
+    let mut player = open_playground("objects");
+    player.play_line("nats stream add A --subjects a --defaults");
+    player.play_line("nats pub -J a x --count 3");
+    let mut run = player.save(Limits::SAVED);
+    // A world with an app waits for that app before it begins.
+    let app = idle_app(&run);
+    run.start.as_mut().unwrap().clients.push(app);
+    let other = open_saved(run);
+    let pairs = actions(&other).into_iter().zip(actions(&player));
+    let delays: BTreeSet<Span> = pairs.map(|((now, _), (then, _))| now.since(then)).collect();
+    assert!(delays.len() == 1 && !delays.contains(&Span::ZERO), "{delays:?}");
+    assert_eq!(store_of(other.world(), US, "A").len(), 3);
+}
+
+#[test]
+fn a_learner_keeps_their_place_and_their_actions() {
+    let mut player = open_lesson(&small_lesson());
+    player.play_lesson(Choose(1, Some(0)));
+    player.play_lesson(Next);
+    player.play_line("nats kv add mine");
+    player.play_line("nats pub orders.new x");
+    let run = player.save(Limits::SAVED);
+    for percent in [100].into_iter().chain(PERCENTAGES) {
+        let start = LessonStart::Saved(with_scaled_steps(&run, percent));
+        let mut other = Player::open(SessionSource::Lesson(small_lesson(), start)).unwrap();
+        while other.tick(100.0) {}
+        assert_eq!(other.view_model().notice, None, "{percent}");
+        assert_eq!(actions(&other), actions(&player), "{percent}");
+        assert_eq!(outcome(other.world()), outcome(player.world()), "{percent}");
+        assert_eq!(
+            (other.panel().step, other.panel().next),
+            (player.panel().step, player.panel().next),
+            "{percent}"
+        );
+    }
+}
+
+#[test]
+fn a_run_of_format_6_keeps_its_last_messages_whatever_its_counts() {
+    let open = |text: &str| open_link(SavedRun::decode(text.trim()).unwrap());
+    let mut same = open(include_str!("../../../../../tests/compatibility/own-design.link"));
+    assert_eq!(same.view_model().notice, None);
+    let more = open(include_str!("../../../../../tests/compatibility/own-design-more-steps.link"));
+    let run =
+        SavedRun::decode(include_str!("../../../../../tests/compatibility/own-design.link").trim());
+    let fewer = open_link(with_scaled_steps(&run.unwrap(), 80));
+    for mut other in [more, fewer] {
+        assert_contains(&other.view_model().notice.unwrap_or_default(), "another version");
+        other.complete(PlayerCommand::Last);
+        let messages = |player: &Player, name| store_of(player.world(), US, name).len();
+        assert_eq!(["ORDERS_US", "JOBS"].map(|name| messages(&other, name)), [3, 2]);
+        assert_eq!(actions(&other), actions(&same));
+    }
+}
+
+#[test]
+fn a_program_whose_replies_no_longer_fit_keeps_its_code_and_the_other_actions() {
+    let mut page = Page::new();
+    page.run_new("connect\norder\nsleep 500\norder");
+    page.apply(CRASH.at("us-east/n3"));
+    let mut inputs = page.player.playback.inputs().to_vec();
+    let reply = inputs.iter().rposition(|logged| logged.input.is_reply()).unwrap();
+    // The program gets one turn fewer than it has answered.
+    inputs.insert(reply, inputs[reply].clone());
+    let topology = page.player.playback.start_topology();
+    let mut other = open_saved(SavedRun::new(topology, &inputs, page.player.playback.last_world()));
+    assert_contains(&other.view_model().notice.unwrap(), "no longer fits");
+    let (.., program) = other.world().programs().next().unwrap();
+    assert_contains(&program.fragments()[0].code, "sleep 500");
+    assert!(other.playback.inputs().iter().all(|logged| !logged.input.is_reply()));
+    assert_eq!(actions(&other).last(), actions(&page.player).last());
+}
