@@ -12,13 +12,13 @@ use anyhow::{Context, Error, Result, anyhow, bail};
 use crc::{CRC_32_ISCSI, Crc, Table};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use windtunnel_engine::kernel::{InputReplayer, LoggedInput, Replayed, Span, Time};
+use windtunnel_engine::kernel::{InputReplayer, Machine, RecordedMoment, Replayed, Span, Time};
 use windtunnel_engine::world::{Input, InputError, Topology, World};
 
 pub(crate) const FILE_NAME: &str = "inputs.log";
 /// The beginning of the first line.
 const MAGIC: &str = "windtunnel bridge input log, ";
-/// The rest of the first line. If the engine has changed what happens in a log, the digests reveal that.
+/// The rest of the first line. A change of the engine needs no new version: a log is replayed by its times.
 const VERSION: &str = "format 2";
 
 /// The length of the checksum at the start of a line, with the space after it.
@@ -26,30 +26,18 @@ const CHECKSUM_LENGTH: usize = 9;
 
 static CRC: Crc<u32, Table<16>> = Crc::<u32, Table<16>>::new(&CRC_32_ISCSI);
 
-/// A state that a world has reached, and the input that was applied in that state.
+/// A moment that a world has reached, and the input that was applied then.
 #[derive(Debug, Serialize, Deserialize)]
 struct InputRecord<'a> {
+    /// The number of its line, which reveals a missing line. Version 2.1 and earlier wrote none.
+    line: Option<u64>,
     position: u64,
     at: Time,
-    digest: u64,
+    /// True if all steps of the instant had been taken.
+    #[serde(default)]
+    ends_instant: bool,
     /// None if the entry only says how far the world has come.
     input: Option<Cow<'a, Input>>,
-}
-
-impl<'a> InputRecord<'a> {
-    fn new(world: &World, input: Option<&'a Input>) -> Self {
-        let input = input.map(Cow::Borrowed);
-        Self { position: world.position(), at: world.now(), digest: world.digest(), input }
-    }
-
-    /// Runs a world to this entry and applies its input. Returns whether all happened as recorded.
-    fn replay(&self, world: &mut World) -> bool {
-        let entry = LoggedInput { position: self.position, at: self.at, input: () };
-        let mut replayer = InputReplayer::new([entry], self.position);
-        while replayer.advance(world) == Replayed::Step {}
-        (world.position(), world.now(), world.digest()) == (self.position, self.at, self.digest)
-            && self.input.as_ref().is_none_or(|input| world.try_apply_input(input).is_ok())
-    }
 }
 
 /// A log that is locked, and read as far as its topology. Nothing is written to it in this state.
@@ -122,14 +110,28 @@ impl StoredLog {
     /// Brings a new world of [`Self::topology`] to the state of the last complete entry.
     ///
     /// # Errors
-    /// An entry is damaged, or the world does not do what it did when the log was written.
+    /// An entry is damaged or missing, or its input is rejected.
     pub(crate) fn replay(&mut self, world: &mut World) -> Result<()> {
+        // The steps that this engine has taken more than the one that wrote the log.
+        let mut drift = 0i64;
         while let Some(entry) = self.read::<InputRecord<'_>>()? {
-            if !entry.replay(world) {
+            let number = self.lines;
+            if entry.line.is_some_and(|line| line != number) {
+                return Err(
+                    self.refusal(&format!("lacks lines: the replay differs at line {number}"))
+                );
+            }
+            let position = entry.position.saturating_add_signed(drift);
+            let end = RecordedMoment { position, at: Some(entry.at), is_tied: !entry.ends_instant };
+            let mut replayer = InputReplayer::<Input>::for_recording([], end);
+            while replayer.advance(world) == Replayed::Step {}
+            world.idle_until(entry.at);
+            drift = world.position().wrapping_sub(entry.position).cast_signed();
+            if let Some(input) = &entry.input
+                && let Err(why) = world.try_apply_input(input)
+            {
                 return Err(self.refusal(&format!(
-                    "is from another version of the bridge, lacks lines, or has a request beyond the limits \
-                     in docs/limits.md: the replay differs at line {}",
-                    self.lines
+                    "has a request that this version rejects, at line {number}: {why}"
                 )));
             }
         }
@@ -142,11 +144,14 @@ impl StoredLog {
         let mut jetstreams = settings.filter_map(|settings| settings.jetstream.as_ref());
         let sync = jetstreams.any(|jetstream| jetstream.sync_interval == Span::ZERO);
         let file = self.reader.into_inner();
-        let mut log = InputLog { path: self.path, file, sync, pending: Vec::new(), error: None };
+        let lines = self.lines;
+        let mut log =
+            InputLog { path: self.path, file, sync, lines, pending: Vec::new(), error: None };
         let mut length = self.length;
         if self.topology.is_none() {
             length = 0;
             log.pending = first_line().into_bytes();
+            log.lines = 1;
             log.push(topology);
         }
         // On Windows, a file that is open for appending cannot be shortened.
@@ -207,6 +212,8 @@ pub(crate) struct InputLog {
     file: File,
     /// True if every write is flushed to the disk, as `sync_interval: always` asks.
     sync: bool,
+    /// The number of its lines, with those that are pending.
+    lines: u64,
     /// The lines that are not written yet.
     pending: Vec<u8>,
     /// The first failure. Nothing is written after it, since the log would have a gap.
@@ -219,7 +226,8 @@ impl InputLog {
     /// # Errors
     /// The reason why the input is invalid.
     pub(crate) fn apply(&mut self, world: &mut World, input: &Input) -> Result<(), InputError> {
-        let entry = InputRecord::new(world, Some(input));
+        let ends_instant = world.next_at() != Some(world.now());
+        let entry = InputRecord { ends_instant, ..self.record(world, Some(input)) };
         world.try_apply_input(input)?;
         self.push(&entry);
         Ok(())
@@ -227,7 +235,17 @@ impl InputLog {
 
     /// Records how far a world has run, so that a replay gets as far.
     pub(crate) fn mark(&mut self, world: &World) {
-        self.push(&InputRecord::new(world, None));
+        self.push(&self.record(world, None));
+    }
+
+    fn record<'a>(&self, world: &World, input: Option<&'a Input>) -> InputRecord<'a> {
+        InputRecord {
+            line: Some(self.lines + 1),
+            position: world.position(),
+            at: world.now(),
+            ends_instant: false,
+            input: input.map(Cow::Borrowed),
+        }
     }
 
     /// Writes what was added. From then on it survives the end of the process.
@@ -254,6 +272,7 @@ impl InputLog {
                 self.pending.extend_from_slice(checksum(&json).as_bytes());
                 self.pending.extend_from_slice(&json);
                 self.pending.push(b'\n');
+                self.lines += 1;
             }
             Err(error) => self.error = Some(error.into()),
         }

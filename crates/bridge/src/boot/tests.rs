@@ -82,7 +82,8 @@ impl Run {
     fn request(&mut self, subject: &str, body: &str) -> Value {
         let Self { world, log } = self;
         let client = format!("client-{}", world.position());
-        log.apply(world, &Input::AddClient(ClientSpec::wire(&client, "c", None))).unwrap();
+        let cluster = world.topology().clusters[0].name.clone();
+        log.apply(world, &Input::AddClient(ClientSpec::wire(&client, &cluster, None))).unwrap();
         let wire = world.process(&client).unwrap();
         let size = body.len();
         let text = format!("CONNECT {{}}\r\nSUB in 1\r\nPUB {subject} in {size}\r\n{body}\r\n");
@@ -224,4 +225,19 @@ fn a_second_bridge_on_the_same_store_is_refused() {
     let _first = store.start_single(TODAY);
     let error = store.start(single_server(), TODAY).err().expect("a refusal").to_string();
     assert!(error.contains("in use by another bridge"), "{error}");
+}
+
+#[test]
+fn the_store_of_version_2_1_opens_and_goes_on() {
+    let store = Store::new("2-1");
+    fs::create_dir_all(&store.0).unwrap();
+    store.write(include_bytes!("../../../../tests/compatibility/bridge-inputs.log"));
+    let topology = || StoredLog::open(&store.0).unwrap().topology().unwrap().clone();
+    for expected in [3, 4] {
+        let mut run = store.start(topology(), TODAY).unwrap();
+        assert_eq!(run.message_count("ORDERS"), Some(expected));
+        let consumer = run.request("$JS.API.CONSUMER.INFO.ORDERS.billing", "");
+        assert_eq!(consumer["ack_floor"]["stream_seq"], 1);
+        assert_eq!(run.request("orders.new", "later")["seq"], expected + 1);
+    }
 }
