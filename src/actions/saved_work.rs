@@ -4,13 +4,12 @@
 use js_sys::{Date, JSON};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::limits::Limits;
-use windtunnel_player::saved::{SaveError, SavedWork};
+use windtunnel_player::saved::{SaveError, SavedWork, StoredEntry};
 
 use crate::browser::dom::{confirm, focus_first};
 use crate::browser::focus;
-use crate::browser::read_file::take_chosen_file;
+use crate::browser::read_file::{read_text, take_chosen_file};
 use crate::browser::url_options::is_framed;
 use crate::state::autosave::Autosave;
 use crate::state::content::resume_address;
@@ -60,7 +59,7 @@ pub(crate) fn SaveNotices() -> impl IntoView {
         let problem = autosave.problem.get()?;
         let lacks_download = !problem.offers_download();
         let can_make_room =
-            problem == SaveError::Storage && !is_framed() && !work_store::all().is_empty();
+            problem == SaveError::Storage && !is_framed() && !work_store::entries().is_empty();
         Some(view! {
             <p class="notice">
                 {phrase(problem.to_string())}
@@ -98,7 +97,7 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
         if let Some(autosave) = autosave {
             autosave.save();
         }
-        work_store::all()
+        work_store::entries()
     };
     let all = RwSignal::new(untrack(list));
     let resume = move |work: SavedWork| {
@@ -109,34 +108,43 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
         open.set(false);
         loader.continue_work(work);
     };
-    let delete = move |work: &SavedWork| {
+    let delete = move |entry: &StoredEntry| {
         if confirm(&format!(
             "Delete “{}” ({}) from this browser?",
-            work.label.title(),
-            details(work)
+            entry.title(),
+            entry_details(entry)
         )) {
-            work_store::delete(work);
+            work_store::delete(entry);
             all.set(list());
             focus_first(".saved .help__head button");
         }
     };
-    let row = move |work: SavedWork| {
-        let title = work.label.title();
-        let origin = if work.label.is_from_link { " · from a link or file" } else { "" };
-        let size = serde_json::to_vec(&work).unwrap_or_default().len().div_ceil(1_000);
-        let details = format!("{}{origin} · {size} kB", details(&work));
+    let row = move |entry: StoredEntry| {
+        let title = entry.title();
+        let details = entry_details(&entry);
+        let problem = entry.problem();
         let name = |verb: &str| format!("{verb} {title}, {details}");
-        let work = StoredValue::new(work);
+        let entry = StoredValue::new(entry);
+        let continue_work = move |_| {
+            if let Ok(work) = entry.get_value().work {
+                resume(work);
+            }
+        };
+        let continue_button = problem.is_none().then(|| {
+            view! {
+                <button type="button" class="btn" aria-label=name("Continue") on:click=continue_work>"Continue"</button>
+            }
+        });
+        let problem =
+            problem.map(|why| view! { <small>{format!("This cannot be opened: {why}.")}</small> });
         view! {
             <li>
-                <span><b>{title.clone()}</b><small>{details.clone()}</small></span>
-                <button type="button" class="btn" aria-label=name("Continue") on:click=move |_| resume(work.get_value())>
-                    "Continue"
-                </button>
-                <button type="button" class="btn ghost" aria-label=name("Download") on:click=move |_| work.with_value(work_store::download)>
+                <span><b>{title.clone()}</b><small>{details.clone()}</small>{problem}</span>
+                {continue_button}
+                <button type="button" class="btn ghost" aria-label=name("Download") on:click=move |_| entry.with_value(work_store::download_entry)>
                     "Download"
                 </button>
-                <button type="button" class="btn ghost" aria-label=name("Delete") on:click=move |_| delete(&work.get_value())>
+                <button type="button" class="btn ghost" aria-label=name("Delete") on:click=move |_| delete(&entry.get_value())>
                     "Delete"
                 </button>
             </li>
@@ -173,8 +181,15 @@ async fn read_file(file: &web_sys::File) -> Result<SavedWork, String> {
     if file.size() > MAX_FILE_BYTES as f64 {
         return Err(format!("it is too large: the limit is {} MB", MAX_FILE_BYTES / 1_000_000));
     }
-    let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-    SavedWork::from_file(&text.ok_or("it cannot be read")?)
+    SavedWork::from_file(&read_text(file).await?)
+}
+
+/// Returns the line below the title of an entry.
+fn entry_details(entry: &StoredEntry) -> String {
+    let size = entry.text.len().div_ceil(1_000);
+    let Ok(work) = &entry.work else { return format!("{size} kB") };
+    let origin = if work.label.is_from_link { " · from a link or file" } else { "" };
+    format!("{}{origin} · {size} kB", details(work))
 }
 
 /// Returns what tells some work from other work with the same title.
@@ -185,9 +200,10 @@ fn details(work: &SavedWork) -> String {
     }
 }
 
-/// Returns the local time of the user's last change, such as "31 Dec 2026, 14:05".
+/// Returns the local time of the user's last change, such as "31 Dec 2026, 14:05:09". The seconds tell apart
+/// two runs of the same work.
 fn changed_at(work: &SavedWork) -> Option<String> {
     let date = Date::new(&(work.stamp.as_ref()?.changed_at as f64).into());
-    let format = JSON::parse(r#"{"dateStyle":"medium","timeStyle":"short"}"#).ok()?;
+    let format = JSON::parse(r#"{"dateStyle":"medium","timeStyle":"medium"}"#).ok()?;
     Some(date.to_locale_string("en-GB", &format).into())
 }

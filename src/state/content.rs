@@ -87,7 +87,7 @@ impl OpenTarget {
         } else if let Some(text) = &options.state {
             HostContent::Link(text.clone()).prepare()?
         } else if let Some(id) = &options.resume {
-            return Self::from_work(work_to_resume(id).ok_or("There is no saved work here.")?);
+            return Self::from_work(work_to_resume(id)?);
         } else if let Some(name) = &options.lesson {
             HostContent::Lesson(name.clone()).prepare()?
         } else if root_attribute("data-start-page").is_some() {
@@ -110,14 +110,14 @@ impl OpenTarget {
     pub(super) fn file(&self) -> Option<&str> {
         match &self.content {
             PreparedContent::File(file) => Some(file),
-            PreparedContent::Link(link) => Some(&link.place.as_ref()?.file),
+            PreparedContent::Link(link, _) => Some(&link.place.as_ref()?.file),
             PreparedContent::Markdown(..) | PreparedContent::World(_) => None,
         }
     }
 
     /// Returns its share link, if it is one.
     pub(super) fn link(&self) -> Option<&SavedRun> {
-        if let PreparedContent::Link(link) = &self.content { Some(link) } else { None }
+        if let PreparedContent::Link(link, _) = &self.content { Some(link) } else { None }
     }
 
     /// Fetches our lesson, or checks a third party's. The error is a sentence.
@@ -139,7 +139,7 @@ impl OpenTarget {
     /// Returns the source that opens it without saved work. Our lessons open at the step with this index.
     pub(super) fn source(&self, lesson: Option<Arc<Lesson>>, step: usize) -> SessionSource {
         match (self.content.clone(), lesson) {
-            (PreparedContent::Link(link), Some(lesson)) => {
+            (PreparedContent::Link(link, _), Some(lesson)) => {
                 SessionSource::Lesson(lesson, LessonStart::Link(*link))
             }
             (PreparedContent::Markdown(_, step), Some(lesson)) => {
@@ -147,7 +147,7 @@ impl OpenTarget {
                 SessionSource::Lesson(lesson, LessonStart::Step(step.min(last)))
             }
             (_, Some(lesson)) => SessionSource::Lesson(lesson, LessonStart::Step(step)),
-            (PreparedContent::Link(link), None) => SessionSource::Link(*link),
+            (PreparedContent::Link(link, _), None) => SessionSource::Link(*link),
             (PreparedContent::World(topology), None) => SessionSource::World(topology),
             (_, None) => SessionSource::World(blank_world()),
         }
@@ -159,7 +159,7 @@ impl OpenTarget {
             PreparedContent::File(_) => "lesson",
             PreparedContent::Markdown(..) => "file",
             PreparedContent::World(_) => "simulation",
-            PreparedContent::Link(_) => "link",
+            PreparedContent::Link(..) => "link",
         }
     }
 }
@@ -176,9 +176,25 @@ pub(crate) fn resume_address(work: &SavedWork) -> String {
     format!("?resume={}", work.stamp.as_ref().map_or("", |stamp| &stamp.id))
 }
 
-/// Returns the work with an id, or the last session if the id is empty.
-fn work_to_resume(id: &str) -> Option<SavedWork> {
-    if id.is_empty() { SavedWork::last(&work_store::all()).cloned() } else { work_store::read(id) }
+/// Returns the work with an id, or the last session if the id is empty. The error is a sentence.
+fn work_to_resume(id: &str) -> Result<SavedWork, String> {
+    let work = if id.is_empty() {
+        SavedWork::last(&work_store::all()).cloned()
+    } else {
+        work_store::read(id)
+    };
+    work.ok_or_else(|| {
+        let unreadable = work_store::entries().into_iter().find(|it| id.is_empty() || it.id == id);
+        match unreadable.and_then(|entry| entry.problem()) {
+            Some(why) => {
+                format!(
+                    "{} You can download it under Saved work on the start page.",
+                    not_restored(why)
+                )
+            }
+            None => "There is no saved work here.".to_owned(),
+        }
+    })
 }
 
 /// Returns the sentence for work that cannot be restored.

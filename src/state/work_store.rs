@@ -1,5 +1,5 @@
 //! The places of saved work: a slot for each address in the tab, an entry for each piece in the browser, and
-//! files. A value that cannot be parsed counts as absent.
+//! files. A slot that cannot be parsed counts as absent, whereas such an entry is listed.
 
 use std::cmp::Reverse;
 
@@ -9,7 +9,9 @@ use leptos::task::spawn_local;
 use web_sys::Url;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::lesson_editor::file_stem;
-use windtunnel_player::saved::{ProgramDrafts, SaveError, SavedWork, Stamp, WorkLabel};
+use windtunnel_player::saved::{
+    EarlierEntries, ProgramDrafts, SaveError, SavedWork, Stamp, StoredEntry, WorkLabel,
+};
 
 use crate::browser::dom::root_attribute;
 use crate::browser::download;
@@ -25,6 +27,8 @@ const PROGRAMS_KEY: &str = "windtunnel.v2.program";
 pub(super) struct Slot {
     key: String,
     programs_key: String,
+    /// The entries of this work's other runs. They are forgotten with the runs, when the page is left.
+    earlier_entries: EarlierEntries,
 }
 
 impl Slot {
@@ -44,7 +48,7 @@ impl Slot {
         };
         // Several embeds may have one address. `src/js/host.js` tells them apart.
         let place = root_attribute("data-state-key").unwrap_or_else(|| format!("{page}{fragment}"));
-        Self { key, programs_key: format!("{PROGRAMS_KEY}{place}") }
+        Self { key, programs_key: format!("{PROGRAMS_KEY}{place}"), ..Self::default() }
     }
 
     pub(super) fn read(&self) -> Option<SavedWork> {
@@ -68,11 +72,20 @@ impl Slot {
     }
 }
 
-/// Returns all work in this browser, the latest first.
+/// Returns all entries in this browser: the latest first, and those that cannot be parsed last.
+pub(crate) fn entries() -> Vec<StoredEntry> {
+    let read = |id: String| {
+        let text = Area::Browser.read_text(&format!("{KEY}{id}"))?;
+        Some(StoredEntry::new(id, text))
+    };
+    let mut entries: Vec<_> = Area::Browser.keys_after(KEY).into_iter().filter_map(read).collect();
+    entries.sort_by_key(|entry| Reverse(entry.changed_at()));
+    entries
+}
+
+/// Returns the work in all entries that can be parsed, the latest first.
 pub(crate) fn all() -> Vec<SavedWork> {
-    let mut all: Vec<_> = Area::Browser.keys_after(KEY).iter().filter_map(|id| read(id)).collect();
-    all.sort_by_key(|work| Reverse(work.stamp.as_ref().map(|stamp| stamp.changed_at)));
-    all
+    entries().into_iter().filter_map(|entry| entry.work.ok()).collect()
 }
 
 /// Returns the work in the entry with this id.
@@ -81,34 +94,41 @@ pub(super) fn read(id: &str) -> Option<SavedWork> {
 }
 
 /// Writes work to its entry if that is due, and notes it in the work.
-pub(super) fn write(work: &mut SavedWork) -> Result<(), SaveError> {
+pub(super) fn write(work: &mut SavedWork, slot: &mut Slot) -> Result<(), SaveError> {
     let now = Date::now() as u64;
     // Two tabs may save in the same millisecond.
     let id = format!("-{now:x}{:x}", (Math::random() * f64::from(u32::MAX)) as u32);
-    let stored = work.stamp.as_ref().and_then(|own| read(&own.id));
-    let Some(stamp) = work.next_stamp(stored, Stamp { id, changed_at: now }) else {
+    let new = Stamp { id, changed_at: now };
+    let Some(stamp) = slot.earlier_entries.next_stamp(work, read, new) else {
         return Ok(());
     };
-    let key = format!("{KEY}{}", stamp.id);
+    let id = stamp.id.clone();
     // A comparison would double the size, and is quickly made again.
     let entry =
         SavedWork { stamp: Some(stamp), has_changes: false, comparison: None, ..work.clone() };
-    Area::Browser.write(&key, &entry)?;
+    Area::Browser.write(&format!("{KEY}{id}"), &entry)?;
+    slot.earlier_entries.remove(&id);
     work.stamp = entry.stamp;
     work.has_changes = false;
     Ok(())
 }
 
-/// Deletes the entry of some work.
-pub(crate) fn delete(work: &SavedWork) {
-    if let Some(stamp) = &work.stamp {
-        Area::Browser.remove(&format!("{KEY}{}", stamp.id));
-    }
+/// Deletes an entry.
+pub(crate) fn delete(entry: &StoredEntry) {
+    Area::Browser.remove(&format!("{KEY}{}", entry.id));
 }
 
 /// Makes the browser save work as a file.
 pub(crate) fn download(work: &SavedWork) {
-    let name = format!("{}.windtunnel.json", file_stem(&work.label.title()));
-    let json = serde_json::to_vec(work).unwrap_or_default();
+    save_file(&work.label.title(), serde_json::to_string(work).unwrap_or_default());
+}
+
+/// Makes the browser save an entry as a file, with all that this version cannot read.
+pub(crate) fn download_entry(entry: &StoredEntry) {
+    save_file(&entry.title(), entry.text.clone());
+}
+
+fn save_file(title: &str, json: String) {
+    let name = format!("{}.windtunnel.json", file_stem(title));
     spawn_local(download::save(name, vec![json.into()], |_| true));
 }

@@ -1,17 +1,24 @@
 // What the page finds in storage: left by an earlier visit or another version, damaged, or written by another
 // tab.
 
+import { readFileSync } from "node:fs";
+import { accessibilityFindings } from "./support/accessibility.mjs";
+import { learn } from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import {
+  button,
   caption,
   cells,
   clock,
   enter,
   inspector,
   more,
+  open,
+  openMenu,
   publishAndRest,
   rest,
   select,
+  toBeginning,
   visit,
 } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
@@ -64,7 +71,7 @@ test("progress, theme and language of an earlier visit are taken over, and chang
   await expect(page.locator(".topic__lesson.done"), "the old progress does not come back").toHaveCount(0);
 });
 
-test("damaged entries count as absent, and a damaged session is reported", async ({ page }) => {
+test("damaged settings count as absent, and damaged work is listed with the reason", async ({ page }) => {
   await store(page, {
     "windtunnel.v2.progress": '{"lessons":',
     "windtunnel.v2.theme": "purple",
@@ -72,7 +79,19 @@ test("damaged entries count as absent, and a damaged session is reported", async
     "windtunnel.v2.work-1": '{"run":',
   });
   await visit(page, "?resume");
+  await expect(failure(page)).toContainText("Your saved work cannot be restored: it is damaged.");
+  await visit(page, "?resume=-2");
   await expect(failure(page)).toHaveText("There is no saved work here.");
+  await visit(page, "./");
+  await button(page, "Saved work").click();
+  await expect(page.locator("#resume")).toBeHidden();
+  const rows = page.getByRole("dialog", { name: "Saved work" }).getByRole("listitem");
+  await expect(rows).toContainText("This cannot be opened: it is damaged.");
+  await expect(rows.getByRole("button")).toHaveText(["Download", "Delete"]);
+  expect(await accessibilityFindings(page)).toEqual([]);
+  const [file] = await Promise.all([page.waitForEvent("download"), button(rows, /^Download/).click()]);
+  expect(readFileSync(await file.path(), "utf8")).toBe('{"run":');
+
   await visit(page, "playground-replicas.html");
   await publishAndRest(page);
   await select(page, ".stream-row [data-stop]");
@@ -82,11 +101,77 @@ test("damaged entries count as absent, and a damaged session is reported", async
   await page.goto("blank.html");
   await page.evaluate(() => {
     for (const [key, value] of Object.entries(localStorage)) {
+      localStorage[key] = value.replace(/"tab":[^,]*/, '"tab":"Radar"');
+    }
+  });
+  await visit(page, "?resume");
+  await expect(cells(page), "an unknown panel is no obstacle").toHaveCount(3);
+
+  await page.goto("blank.html");
+  await page.evaluate(() => {
+    for (const [key, value] of Object.entries(localStorage)) {
       localStorage[key] = value.replace(/("run":"[^"]{30})[^"]*/, "$1");
     }
   });
   await visit(page, "?resume");
   await expect(failure(page)).toContainText("Your saved work cannot be restored: it is damaged");
+  await visit(page, "./");
+  await button(page, "Saved work").click();
+  await expect(rows).toContainText([/Replicas.*it is damaged/, /Unreadable work.*it is damaged/]);
+  page.once("dialog", (question) => question.accept());
+  await button(rows, /^Delete Unreadable/).click();
+  await expect(rows).toHaveCount(1);
+});
+
+test("switching between two runs leaves one entry for each", async ({ page }) => {
+  // The page saves at once when it is hidden.
+  const save = () => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await visit(page, "playground-empty.html");
+  await enter(page, "nats kv add first");
+  await save();
+  await toBeginning(page);
+  await enter(page, "nats kv add second");
+  for (let switches = 0; switches < 4; switches += 1) {
+    await save();
+    const runs = (await openMenu(page, "Playback")).getByRole("group", { name: "Runs" });
+    await runs.locator("button:not([aria-current], [aria-disabled])").click();
+    await rest(page);
+  }
+  await page.reload();
+  await started(page);
+  await more(page, "Saved work");
+  const rows = page.getByRole("dialog", { name: "Saved work" }).getByRole("listitem");
+  await expect(rows).toHaveText([/second/, /first/]);
+});
+
+test("a lesson from a link counts if the learner finishes it, and else says that it does not", async ({
+  page,
+  newVisitor,
+}) => {
+  const share = async () => {
+    await button(page, "Share").click();
+    const link = await page.getByTestId("share-link").inputValue();
+    await page.keyboard.press("Escape");
+    return link;
+  };
+  await open(page, "lesson-a-worker-dies.html");
+  await learn(page, { until: "The worker dies" });
+  const halfway = await share();
+  await learn(page);
+  const atEnd = await share();
+
+  const other = await newVisitor();
+  await other.emulateMedia({ reducedMotion: "reduce" });
+  const progress = () => other.evaluate(() => `${localStorage["windtunnel.v2.progress"]}`);
+  const warning = other.getByText("does not count towards your progress");
+  await open(other, atEnd);
+  await expect(warning).toBeVisible();
+  expect(await progress()).not.toContain("a-worker-dies");
+  await other.goto("about:blank");
+  await open(other, halfway);
+  await learn(other);
+  await expect.poll(progress).toContain('"a-worker-dies.md":"done"');
+  await expect(warning).toBeHidden();
 });
 
 /** Entries under keys that this version does not use. */

@@ -1,6 +1,7 @@
 //! The tabs of the drawer below the stage, which addresses and saved sessions name.
 
-use serde::{Deserialize, Serialize};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize};
 
 /// A tab of the drawer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +70,16 @@ impl DrawerTab {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct OpenPanels {
     /// The open tab; none if the drawer is closed.
+    #[serde(default, deserialize_with = "none_if_unknown")]
     pub tab: Option<DrawerTab>,
     /// The height in percent of the window's, if the user has changed it.
+    #[serde(default, deserialize_with = "none_if_unknown")]
     pub height: Option<u8>,
+}
+
+/// Reads a value that this version may not know, such as a new tab. Saved work must open anyway.
+fn none_if_unknown<'de, D: Deserializer<'de>, T: DeserializeOwned>(
+    deserializer: D,
+) -> Result<Option<T>, D::Error> {
+    Ok(serde_json::from_value(serde_json::Value::deserialize(deserializer)?).ok())
 }

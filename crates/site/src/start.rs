@@ -140,8 +140,10 @@ fn hero(player: &mut Player) -> Markup {
                     a .btn href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
                 }
                 p .hero__saved hidden {
-                    a #resume href="?resume" { "Continue your last session" }
-                    " · "
+                    span #last-session {
+                        a #resume href="?resume" { "Continue your last session" }
+                        " · "
+                    }
                     button type="button" #saved-work-button .start__link aria-haspopup="dialog" { "Saved work" }
                 }
                 p .hero__note { "Nothing to install. Checked against nats-server 2.15.1." }

@@ -14,6 +14,7 @@ use windtunnel_lesson::{page, saved_run};
 
 use super::player::Player;
 use super::player::command::{Direction, LessonCommand, PlayerCommand};
+use super::shared_link;
 
 pub use reporter::Reporter;
 pub use state::StateError;
@@ -150,8 +151,8 @@ pub enum PreparedContent {
     Markdown(String, usize),
     /// A world that has no lesson or playground.
     World(Box<Topology>),
-    /// A shared moment, which may also lead into a lesson or to a what-if.
-    Link(Box<SavedRun>),
+    /// A shared moment, which may also lead into a lesson or to a what-if, and the text of its link.
+    Link(Box<SavedRun>, String),
 }
 
 impl Request {
@@ -182,14 +183,15 @@ impl HostContent {
             Self::Playground(name) => file(playground::FOLDER, &name),
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),
             Self::Link(address) => {
-                if let Some(start) = address.find(saved_run::link::PREFIX) {
-                    let (text, step) = saved_run::link::decode(&address[start..])?;
+                if let Some(fragment) = shared_link::lesson_in(&address) {
+                    let (text, step) = saved_run::link::decode(&fragment)?;
                     return Ok(PreparedContent::Markdown(text, step));
                 }
-                let text = address.rsplit("s=").next().unwrap_or_default();
-                let link = SavedRun::decode(text)
+                let text = shared_link::run_in(&address)
+                    .unwrap_or_else(|| shared_link::run_text(&address));
+                let link = SavedRun::decode(&text)
                     .map_err(|why| format!("The link cannot be opened: {why}."))?;
-                Ok(PreparedContent::Link(Box::new(link)))
+                Ok(PreparedContent::Link(Box::new(link), text))
             }
         }
     }
