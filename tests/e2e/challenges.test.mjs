@@ -59,6 +59,8 @@ test("a challenge fails, shows its harm, and is solved with its controls", { tag
   await page.reload();
   await button(page, "Run the tests").click();
   await expect(result(page)).toHaveText("5 of 5 tests pass. Press Next to continue.");
+  await page.reload();
+  await expect(result(page)).toHaveText("5 of 5 tests pass. Press Next to continue.");
   await button(page, "Next").click();
   await expect(page.getByRole("heading", { name: "Why it works" })).toBeVisible();
 

@@ -10,12 +10,17 @@ use crate::player::timeline::Destination;
 impl Player {
     /// Tests the design that the learner sees, and plays the first test that fails, or else the last.
     pub(super) fn run_tests(&mut self) {
+        self.test_design(Self::watch_decisive_test);
+    }
+
+    /// Tests the design that the learner sees, off the stage, and calls `then` with the results in place.
+    pub(in crate::player) fn test_design(&mut self, then: fn(&mut Self)) {
         self.runner.go_to_design(&mut self.playback);
-        self.runner.then("run the tests", |player| {
+        self.runner.then("run the tests", move |player| {
             if let Some(testing) = Testing::new(&player.playback) {
                 player.playback.lesson.set_tested_design(None);
                 player.runner.set_mode(Mode::Test(Box::new(testing)), &mut player.playback);
-                player.runner.then("watch a test", Self::watch_decisive_test);
+                player.runner.then("use the results", then);
             }
         });
     }

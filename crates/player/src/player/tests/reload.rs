@@ -72,3 +72,25 @@ fn a_link_passes_no_exercise_and_answers_no_question() {
     assert_eq!(opened.save(Limits::LINK).place.unwrap().record.choices, [None]);
     assert!(!opened.playback.lesson.has_passed_test());
 }
+
+#[test]
+fn the_results_of_a_designs_tests_stay_until_the_design_changes() {
+    let results = |player: &mut Player| player.panel().design.clone().unwrap().tests;
+    let mut player = open_lesson(&read_lesson("challenges/bill-every-order.md"));
+    let untested = results(&mut player);
+    player.play_lesson(RunTests);
+    assert_ne!(results(&mut player), untested);
+    assert_eq!(results(&mut player.reloaded()), results(&mut player), "failed tests");
+
+    player.play_lesson(Return);
+    player.play_line(
+        "nats consumer edit ORDERS billing --wait 20s --max-deliver 2 --max-pending 2 -f",
+    );
+    assert_eq!(results(&mut player.reloaded()), untested);
+
+    player.play_lesson(RunTests);
+    let mut again = player.reloaded().reloaded();
+    assert_eq!(again.panel().next, NextStep::Next);
+    again.play_lesson(Next);
+    assert_eq!(again.panel().step, 1);
+}
