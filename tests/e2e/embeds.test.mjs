@@ -204,7 +204,7 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
   await start(page, "a");
   expect((await hear(page, { type: "step", from: "a" }, "fired")).step).toBe(5);
   expect((await hear(page, { type: "completed", from: "a" }, "fired")).score).toEqual(score);
-  expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^6\.[\w-]{20,4094}$/);
+  expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^7\.[\w-]{20,4094}$/);
   expect(await page.locator("#b").evaluate((embed) => embed.getState())).toBe("");
   await page.locator("#b").evaluate((embed) => embed.setAttribute("lesson", "dead-letters"));
   await expect(page.frameLocator("#b iframe").getByRole("heading", { name: /^Dead letters/ })).toBeVisible();
@@ -427,7 +427,7 @@ test("a sandboxed frame works, and shows the links that it cannot follow", async
 
   await frame.getByRole("link", { name: "Open in Windtunnel" }).click();
   await expect(dialog.getByText("is not allowed to open tabs")).toBeVisible();
-  await expect(dialog.getByRole("textbox")).toHaveValue(/^http:.*\/windtunnel\/.*#s=6\./);
+  await expect(dialog.getByRole("textbox")).toHaveValue(/^http:.*\/windtunnel\/.*#s=7\./);
   await button(dialog, "Close").click();
   const results = await openTab(frame, "Results");
   await button(results, "Charts").click();
