@@ -12,6 +12,7 @@ use windtunnel_player::lesson_editor::file_stem;
 use windtunnel_player::saved::{
     EarlierEntries, ProgramDrafts, SaveError, SavedWork, Stamp, StoredEntry, WorkLabel,
 };
+use windtunnel_player::shared_link;
 
 use crate::browser::dom::root_attribute;
 use crate::browser::download;
@@ -40,7 +41,7 @@ impl Slot {
         };
         let page = url.pathname() + &url.search();
         let fragment = url.hash();
-        let shared = if fragment.starts_with("#s=") { fragment.as_str() } else { "" };
+        let shared = if shared_link::run_in(&fragment).is_some() { fragment.as_str() } else { "" };
         let key = match content {
             // A reworded text has another fragment, but the same label.
             PreparedContent::Markdown(_, step) => format!("{KEY}{page}#{} {step}", label.key),
