@@ -37,7 +37,7 @@ impl From<Embed> for Choice {
 #[component]
 pub(super) fn EmbedTab() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let SharedRun { run: moment, omissions } = player.share_link();
+    let SharedRun { run: moment, omissions, .. } = player.share_link();
     let text = moment.shareable();
     let loader = expect_context::<Loader>();
     let third_party = untrack(|| loader.shown_third_party())

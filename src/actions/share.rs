@@ -113,10 +113,12 @@ impl ShareLink {
         options: &str,
         if_complete: &str,
     ) -> Self {
-        let has_dropped_files =
-            run.input_files().iter().any(|file| file.bytes.is_some() && player.is_dropped(file));
-        let SharedRun { run, omissions } =
-            SharedRun::new(run.clone(), |file| !includes_dropped && player.is_dropped(file));
+        let mut shared = SharedRun::new(run.clone(), |file| player.is_dropped(file));
+        let has_dropped_files = shared.has_private_content;
+        if includes_dropped {
+            shared = SharedRun::new(run.clone(), |_| false);
+        }
+        let SharedRun { run, omissions, .. } = shared;
         let contents = if run.has_only_code { ONLY_CODE } else { if_complete };
         let (address, description) = match run.shareable() {
             Ok(text) => {

@@ -70,15 +70,19 @@ pub struct SharedRun {
     pub run: SavedRun,
     /// Sentences about the files that the link lacks; empty if it has all.
     pub omissions: String,
+    /// True if content was left out for being private.
+    pub has_private_content: bool,
 }
 
 impl SharedRun {
     /// Adds the contents of its files to the run of a link, except those for which `is_private` holds.
-    pub fn new(run: SavedRun, is_private: impl Fn(&File) -> bool) -> Self {
+    pub fn new(mut run: SavedRun, is_private: impl Fn(&File) -> bool) -> Self {
+        let hidden_payloads = run.hide_payloads(&is_private);
         let (private, public): (Vec<_>, Vec<_>) = run
             .input_files()
             .into_iter()
             .partition(|file| file.bytes.is_some() && is_private(file));
+        let has_private_content = hidden_payloads > 0 || !private.is_empty();
         let run = run.with_contents(&public, Limits::LINK);
         let too_large = omitted_files(&public, &run);
         let lost: Vec<_> = public.into_iter().filter(|file| file.bytes.is_none()).collect();
@@ -96,7 +100,11 @@ impl SharedRun {
         if !sentences.is_empty() {
             sentences.push("An object made from such a file gets random bytes instead.".to_owned());
         }
-        Self { run, omissions: sentences.join(" ") }
+        if hidden_payloads > 0 {
+            sentences
+                .push("What you piped from your own files is replaced by the letter x.".to_owned());
+        }
+        Self { run, omissions: sentences.join(" "), has_private_content }
     }
 }
 

@@ -52,7 +52,7 @@ fn restored(player: &Player) -> Player {
 
 fn shared(player: &Player, includes_dropped: bool) -> (Player, String) {
     let is_private = |file: &File| !includes_dropped && player.is_dropped(file);
-    let SharedRun { run, omissions } = SharedRun::new(player.playback.link(), is_private);
+    let SharedRun { run, omissions, .. } = SharedRun::new(player.playback.link(), is_private);
     (open_link(SavedRun::decode(&run.shareable().unwrap()).unwrap()), omissions)
 }
 
@@ -211,4 +211,28 @@ fn the_console_of_a_strangers_download_is_bounded_and_runs_nothing() {
 
     json["console"]["settings"]["client"] = "x".repeat(1_000_001).into();
     assert_contains(&SavedWork::from_file(&json.to_string()).unwrap_err(), "limit");
+}
+
+#[test]
+fn a_dropped_file_that_is_piped_into_a_command_is_in_a_link_only_on_request() {
+    let mut player = open_playground("empty");
+    let Content::File(file) = Content::file("key.txt", b"a secret\n".to_vec()) else {
+        panic!("a file")
+    };
+    player.give_file(&file);
+    let lines = [
+        "nats stream add S --subjects s --defaults",
+        "nats kv add b",
+        "cat key.txt | nats pub s",
+        "nats kv put b k < key.txt",
+    ];
+    type_lines(&mut player, &lines);
+    for (includes_dropped, payload) in [(false, "xxxxxxxxx"), (true, "a secret\n")] {
+        let (mut other, omissions) = shared(&player, includes_dropped);
+        for stream in ["S", "KV_b"] {
+            assert_eq!(store_of(other.world(), US, stream).get(1).unwrap().payload, payload);
+        }
+        assert_eq!(omissions.contains("piped"), !includes_dropped);
+        assert_eq!(other.view_model().notice, None);
+    }
 }
