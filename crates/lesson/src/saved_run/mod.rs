@@ -204,8 +204,13 @@ impl SavedRun {
     /// Creates the run up to a moment: `world` is the world at that moment, and `inputs` are all inputs of
     /// its branch. Later ones are left out.
     pub fn new(start: &Topology, inputs: &[LoggedInput<Input>], world: &World) -> Self {
-        let outcome = hexadecimal(outcome::digest(world));
-        Self { outcome, ..Self::up_to(start, inputs, RecordedMoment::now(world)) }
+        Self::up_to(start, inputs, RecordedMoment::now(world)).with_outcome(world)
+    }
+
+    /// Adds the digest of the outcome, given the world at its end.
+    #[must_use]
+    pub fn with_outcome(self, world: &World) -> Self {
+        Self { outcome: hexadecimal(outcome::digest(world)), ..self }
     }
 
     /// Creates the run up to a moment, without a digest to compare the world with.

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use windtunnel_engine::client::CallOutcome;
-use windtunnel_engine::kernel::{Job, Meter, Work, block_on};
+use windtunnel_engine::kernel::{Job, Meter, RecordedMoment, Work, block_on};
 use windtunnel_engine::world::{Role, World};
 use windtunnel_lesson::place::Place;
 use windtunnel_lesson::saved_run::SavedRun;
@@ -253,12 +253,16 @@ impl Opener<'_> {
         }
         // The digest of a run is that of the world at its end.
         self.show(&mut player, found.end).await;
+        idle_until(run.end, &mut player);
         player.notice = if replies_fit {
             missing_or_changed_notice(run, player.world())
         } else {
             Some(Notice::Text(REPLIES_NOTICE.to_owned()))
         };
-        self.show(&mut player, found.shown).await;
+        if let Some(shown) = run.shown {
+            self.show(&mut player, found.shown).await;
+            idle_until(shown, &mut player);
+        }
         player.playback.undo.forget_from(found.shown);
         if let Some(followed) = &run.followed {
             player.follow_linked(followed, found.followed);
@@ -404,9 +408,11 @@ impl Opener<'_> {
         };
         let replayed = self.replay_lesson(&new_player, run, place, &answers).await;
         let mut player;
+        let mut has_changed = false;
         if let Some((replayed, found)) = replayed.filter(|(player, _)| is_far_enough(player)) {
             player = replayed;
-            self.resume(&mut player, run, found.end).await;
+            let is_same = self.resume(&mut player, run, found.end).await;
+            has_changed = !is_same && !self.status.is_stopped.get();
         } else {
             let event = last_event(lesson, place);
             player = self.open_after_event(new_player(), place.furthest, event).await;
@@ -432,12 +438,14 @@ impl Opener<'_> {
             player.test_design(|_| {});
             self.settle(&mut player).await;
         }
+        let notice = notice.or(has_changed.then_some(VERSION_NOTICE));
         player.notice = notice.map(|text| Notice::Text(text.to_owned()));
         player
     }
 
-    /// Shows the end of a link, which is at the position `end`, in a lesson that was replayed.
-    async fn resume(self, player: &mut Player, link: &SavedRun, end: u64) {
+    /// Shows the end of a link, which is at the position `end`, in a lesson that was replayed. Returns
+    /// false if its outcome differs, and no file is missing that would explain that.
+    async fn resume(self, player: &mut Player, link: &SavedRun, end: u64) -> bool {
         if player.playback.is_in_lesson() {
             player.playback.undo = UndoStack::default();
         }
@@ -449,10 +457,13 @@ impl Opener<'_> {
             self.show(player, end).await;
         }
         player.notice = missing_or_changed_notice(link, player.world());
+        let is_same = link.is_reproduced_by(player.world())
+            || link.input_files().iter().any(|file| file.bytes.is_none());
         if has_done_more {
             player.look_ahead(Until::LessonWaits, Showing::default(), |_| {});
         }
         self.settle(player).await;
+        is_same
     }
 
     fn replay<'b>(&'b self, run: &'b SavedRun) -> Replay<'b> {
@@ -485,6 +496,13 @@ impl Opener<'_> {
             }
             player.run_slice();
         }
+    }
+}
+
+/// Lets the time pass that lay between the last step and a saved moment.
+fn idle_until(moment: RecordedMoment, player: &mut Player) {
+    if let Some(at) = moment.at {
+        player.playback.timeline.idle_until(at);
     }
 }
 

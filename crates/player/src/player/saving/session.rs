@@ -154,6 +154,7 @@ impl Playback {
         place.left.take_if(|_| lesson.watched_test(timeline).is_some());
         let mut branch = timeline.branch();
         let mut end = RecordedMoment::now(timeline.world());
+        let mut last_world = Some(timeline.world());
         if place.left.is_none() {
             // A step that is still being shown is saved as the end of the previous one, so that it plays
             // again.
@@ -164,6 +165,11 @@ impl Playback {
             branch = lesson.branch()?;
             let cursor = if before_step.is_some() { lesson.start_of_step() } else { lesson.head() };
             end = cursor?.into();
+            let known =
+                [current.world_at_step_start(), current.log().last().map(|entry| &entry.world)];
+            let here = self.is_in_lesson().then(|| timeline.history().head());
+            last_world =
+                known.into_iter().chain([here]).flatten().find(|it| it.position() == end.position);
         }
         place.record = LearnerRecord {
             choices: current.saved_choices(),
@@ -172,7 +178,10 @@ impl Playback {
             help: lesson.saved_help(),
         };
         let inputs = &timeline.history().branches().get(branch.0)?.inputs;
-        let run = SavedRun::up_to(self.start_topology(), inputs, end);
+        let mut run = SavedRun::up_to(self.start_topology(), inputs, end);
+        if let Some(world) = last_world {
+            run = run.with_outcome(world);
+        }
         Some(run.with_untied_inputs(timeline.untied_inputs(branch)).at_place(Some(place)))
     }
 }

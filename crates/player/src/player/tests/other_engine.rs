@@ -210,6 +210,18 @@ fn a_learner_keeps_their_place_and_their_actions() {
 }
 
 #[test]
+fn a_saved_lesson_says_when_its_outcome_has_changed() {
+    let mut player = open_lesson(&small_lesson());
+    player.play_lesson(Choose(1, Some(0)));
+    let mut json = serde_json::to_value(player.save(Limits::SAVED)).unwrap();
+    assert!(json["r"].is_string(), "{json}");
+    json["r"] = json!("0");
+    let start = LessonStart::Saved(from_json(&json));
+    let mut other = Player::open(SessionSource::Lesson(small_lesson(), start)).unwrap();
+    assert_contains(&other.view_model().notice.unwrap(), "another version");
+}
+
+#[test]
 fn a_run_of_format_6_keeps_its_last_messages_whatever_its_counts() {
     let open = |text: &str| open_link(SavedRun::decode(text.trim()).unwrap());
     let mut same = open(include_str!("../../../../../tests/compatibility/own-design.link"));
