@@ -205,7 +205,7 @@ impl Autosave {
     /// Begins to save what is on the stage now. If that is new, offers earlier work in the same content.
     pub(super) fn begin(self, session: Session) {
         let earlier = if session.is_new() && !is_framed() { work_store::all() } else { Vec::new() };
-        self.offer.set(earlier.into_iter().find(|work| work.label.key == session.label.key));
+        self.offer.set(earlier.into_iter().find(|work| session.label.has_content_of(&work.label)));
         self.session.set_value(Some(session));
         self.saved.set_value(Some(self.version()));
         self.report(Ok(()));

@@ -42,11 +42,15 @@ impl Slot {
         let page = url.pathname() + &url.search();
         let fragment = url.hash();
         let shared = if shared_link::run_in(&fragment).is_some() { fragment.as_str() } else { "" };
-        let key = match content {
+        let slot_key = |label_key: &String| match content {
             // A reworded text has another fragment, but the same label.
-            PreparedContent::Markdown(_, step) => format!("{KEY}{page}#{} {step}", label.key),
+            PreparedContent::Markdown(_, step) => format!("{KEY}{page}#{label_key} {step}"),
             _ => format!("{KEY}{page}{shared}"),
         };
+        // A tab may have been open since before an upgrade.
+        let old_key = label.format_6_key.as_ref().map(slot_key);
+        let old_key = old_key.filter(|key| Area::Tab.read_text(key).is_some());
+        let key = old_key.unwrap_or_else(|| slot_key(&label.key));
         // Several embeds may have one address. `src/js/host.js` tells them apart.
         let place = root_attribute("data-state-key").unwrap_or_else(|| format!("{page}{fragment}"));
         Self { key, programs_key: format!("{PROGRAMS_KEY}{place}"), ..Self::default() }

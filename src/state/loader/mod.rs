@@ -155,7 +155,7 @@ impl Loader {
         if !self.autosave.may_replace() {
             return;
         }
-        let shown = self.autosave.session().filter(|it| it.label.key == work.label.key);
+        let shown = self.autosave.session().filter(|it| it.label.has_content_of(&work.label));
         self.show(match shown.and_then(|session| session.label.markdown) {
             Some(text) => {
                 Ok(OpenTarget::new(PreparedContent::Markdown(text, 0), Start::Work(Box::new(work))))

@@ -20,8 +20,8 @@ fn each_frozen_file_opens_in_the_editor_without_errors() {
     }
 }
 
-/// A learner's saved place in an author's own file holds its outline, and is refused if that differs. The
-/// outline hashes the JSON of the topology, so a new or moved field there needs a migration.
+/// A learner's saved place in an author's own file holds its outline, and is refused if that differs. That of
+/// format 6 hashes the JSON of the topology, so a new or moved field there needs a migration.
 #[test]
 fn the_frozen_files_have_the_outlines_that_version_2_1_saved() {
     for (file, outline) in [
@@ -31,7 +31,7 @@ fn the_frozen_files_have_the_outlines_that_version_2_1_saved() {
     ] {
         let verdict =
             Review::new(&read_text(format!("{FOLDER}/{file}")), Audience::Learner).finish();
-        assert_eq!(verdict.lesson.unwrap().outline, outline, "{file}");
+        assert_eq!(verdict.lesson.unwrap().format_6_outline, outline, "{file}");
     }
 }
 

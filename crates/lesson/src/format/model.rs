@@ -32,6 +32,8 @@ pub struct Lesson {
     /// A digest of all that happens in it, without its prose. A learner's work fits every text with the same
     /// outline.
     pub outline: u64,
+    /// The same digest as work in format 6 has it: see [`topology_texts`].
+    pub format_6_outline: u64,
     /// True if it is not one of the lessons that are published with the page.
     pub is_third_party: bool,
     /// True if it has text and controls instead of steps. These are then the items of its only step.
@@ -398,6 +400,13 @@ pub struct Show {
     pub streams: Option<ShownNames>,
     /// A text in the console's output to scroll to and highlight.
     pub line: Option<String>,
+}
+
+/// Returns the two texts from which digests of a topology are made. New work uses the first, which is JSON
+/// with sorted keys. Work in format 6 used the second, whose keys have the order of the fields.
+pub fn topology_texts(topology: &Topology) -> [String; 2] {
+    let sorted = serde_json::to_value(topology).unwrap_or_default().to_string();
+    [sorted, serde_json::to_string(topology).unwrap_or_default()]
 }
 
 /// Returns a behaviour with some of its settings changed.

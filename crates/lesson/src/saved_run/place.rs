@@ -51,7 +51,12 @@ impl Lesson {
     /// Returns whether a saved place belongs to this lesson. The file name of a third-party lesson changes
     /// with every word of it.
     pub fn has_place(&self, place: &Place) -> bool {
-        *self.file == *place.file || (self.is_third_party && place.outline == self.outline)
+        *self.file == *place.file || (self.is_third_party && self.has_outline_of(place))
+    }
+
+    /// Returns whether a place was saved in a text with the same outline.
+    pub const fn has_outline_of(&self, place: &Place) -> bool {
+        place.outline == self.outline || place.outline == self.format_6_outline
     }
 }
 

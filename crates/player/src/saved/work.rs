@@ -7,6 +7,7 @@
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::kernel::Digest;
 use windtunnel_lesson::limits::Limits;
+use windtunnel_lesson::model::topology_texts;
 use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 use windtunnel_lesson::{Lesson, page, saved_run};
 
@@ -59,6 +60,9 @@ pub struct WorkLabel {
     title: String,
     /// A name by which a later visit to the same content finds the work.
     pub key: String,
+    /// The key that work in format 6 has for the same content, if that differs.
+    #[serde(skip)]
+    pub format_6_key: Option<String>,
     /// True if the work began with a link or a file, which may be anyone's.
     pub is_from_link: bool,
     /// The text of a third-party lesson or playground.
@@ -82,8 +86,8 @@ impl WorkLabel {
         match content {
             PreparedContent::File(name) => Self { key: name.clone(), ..label },
             PreparedContent::World(topology) => {
-                let json = serde_json::to_string(topology).unwrap_or_default();
-                Self { key: digest(0, &json), ..label }
+                let [key, old_key] = topology_texts(topology).map(|json| digest(0, &json));
+                Self { key, format_6_key: Some(old_key), ..label }
             }
             // Another version would encode the same run as another text.
             PreparedContent::Link(_, text) => {
@@ -91,9 +95,21 @@ impl WorkLabel {
             }
             PreparedContent::Markdown(text, _) => {
                 let key = digest(lesson.map_or(0, |lesson| lesson.outline), title);
-                Self { key, is_from_link: true, markdown: Some(text.clone()), ..label }
+                let format_6_key = lesson.map(|lesson| digest(lesson.format_6_outline, title));
+                Self {
+                    key,
+                    format_6_key,
+                    is_from_link: true,
+                    markdown: Some(text.clone()),
+                    ..label
+                }
             }
         }
+    }
+
+    /// Returns whether stored work with the label `stored` was made in the same content.
+    pub fn has_content_of(&self, stored: &Self) -> bool {
+        self.key == stored.key || self.format_6_key.as_ref() == Some(&stored.key)
     }
 
     /// Returns the name of the work in a list.
@@ -317,6 +333,16 @@ mod tests {
                 .unwrap();
         assert_eq!(again.world().digest(), player.world().digest());
         assert!(again.playback().playground().is_some());
+    }
+
+    #[test]
+    fn work_in_a_custom_world_is_found_by_the_key_of_format_6_too() {
+        let topology = worlds::one_order();
+        let key = digest(0, &serde_json::to_string(&topology).unwrap());
+        let label = WorkLabel::new(&PreparedContent::World(Box::new(topology)), None);
+        assert_ne!(label.key, key);
+        assert!(label.has_content_of(&WorkLabel { key, ..WorkLabel::default() }));
+        assert!(!label.has_content_of(&WorkLabel::default()));
     }
 
     #[test]

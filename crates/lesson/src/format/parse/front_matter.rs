@@ -57,6 +57,7 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     Ok(Lesson {
         file: file.into(),
         outline: 0,
+        format_6_outline: 0,
         is_third_party: false,
         is_playground,
         lessons: find("lessons").map_or(Vec::new(), |entry| {

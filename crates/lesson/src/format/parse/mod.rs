@@ -21,7 +21,7 @@ mod test;
 mod what_if;
 
 use crate::format::error::{Diagnostic, LessonError};
-use crate::format::model::Lesson;
+use crate::format::model::{Lesson, topology_texts};
 
 pub use front_matter::unquoted;
 pub use snippet::read as parse_snippet;
@@ -82,7 +82,9 @@ fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
                 step.title.clone_from(&front.title);
             }
             let lesson = Lesson { steps, what_ifs, ..front };
-            Ok(Lesson { outline: outline::digest(&lesson, text), ..lesson })
+            let [outline, format_6_outline] =
+                topology_texts(&lesson.topology).map(|json| outline::digest(&lesson, text, &json));
+            Ok(Lesson { outline, format_6_outline, ..lesson })
         }
         (front, steps) => {
             Err(front.err().into_iter().chain(steps.err().unwrap_or_default()).collect())

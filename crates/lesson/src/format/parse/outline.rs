@@ -6,10 +6,10 @@ use windtunnel_engine::kernel::Digest;
 use crate::format::condition::Condition;
 use crate::format::model::{Lesson, LessonAction, Part};
 
-/// Returns the digest of the outline of a lesson that was parsed from `text`.
-pub(super) fn digest(lesson: &Lesson, text: &str) -> u64 {
+/// Returns the digest of the outline of a lesson that was parsed from `text`, given the JSON of its topology.
+pub(super) fn digest(lesson: &Lesson, text: &str, topology: &str) -> u64 {
     let mut outline = Outline { digest: Digest::new(0), lines: text.lines().collect() };
-    outline.add(&serde_json::to_string(&lesson.topology).unwrap_or_default());
+    outline.add(topology);
     outline.add_actions(&lesson.setup);
     for step in &lesson.steps {
         outline.add("step");

@@ -66,7 +66,10 @@ mod tests {
     use crate::format::playground::FIGURE_TEMPLATE;
 
     fn parsed(text: &str) -> String {
-        format!("{:?}", Lesson { outline: 0, ..Lesson::parse("a.md", text).unwrap() })
+        format!(
+            "{:?}",
+            Lesson { outline: 0, format_6_outline: 0, ..Lesson::parse("a.md", text).unwrap() }
+        )
     }
 
     #[test]

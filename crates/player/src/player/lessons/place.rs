@@ -44,7 +44,7 @@ pub(crate) fn find_choices(lesson: &Lesson, place: &Place) -> Vec<Option<usize>>
         };
         let by_text = ask.choices.iter().position(|choice| prose::plain(&choice.label) == *text);
         // With another outline, this may be another question.
-        let by_index = if place.outline == lesson.outline { Some(*index) } else { None };
+        let by_index = if lesson.has_outline_of(place) { Some(*index) } else { None };
         found.push(by_text.or(by_index));
     }
     found
