@@ -193,21 +193,27 @@ pub(crate) fn subjects(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Han
     Ok(())
 }
 
-/// Returns the info of all streams, smallest first, requested page by page.
+/// Returns the info of all streams, smallest first, requested page by page. Names the streams whose
+/// leaders do not answer.
 pub(super) fn all_streams(
     run: &mut HandlerRun<'_>,
     subject: &str,
 ) -> HandlerResult<Vec<StreamInfo>> {
     let mut streams: Vec<StreamInfo> = Vec::new();
+    let mut missing: Vec<String> = Vec::new();
     loop {
-        let body = to_json_text(&ListBody { offset: streams.len(), subject });
+        let body = to_json_text(&ListBody { offset: streams.len() + missing.len(), subject });
         let page: StreamListResponse = run.api("could not list streams", "STREAM.LIST", body)?;
         let page_streams = page.streams.unwrap_or_default();
-        let is_last_page = page_streams.is_empty();
+        let is_last_page = page_streams.is_empty() && page.missing.is_empty();
         streams.extend(page_streams);
-        if is_last_page || streams.len() as u64 >= page.total {
+        missing.extend(page.missing);
+        if is_last_page || (streams.len() + missing.len()) as u64 >= page.total {
             break;
         }
+    }
+    if !missing.is_empty() {
+        run.hint(format!("Inaccessible Streams: {}", missing.join(", ")));
     }
     streams.sort_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
     Ok(streams)

@@ -290,3 +290,21 @@ fn a_console_without_a_connection_says_so_and_names_one_that_has() {
     let hint = "cli has no connection, but cli-eu-west does. Type: cli-eu-west> nats …";
     assert!(output.ends_with(hint), "{output}");
 }
+
+#[test]
+fn a_list_has_each_stream_once_and_names_the_one_that_is_offline() {
+    let mut console = TestConsole::new();
+    for name in ["AAA", "BBB", "CCC"] {
+        console.assert_done(&format!("nats stream add {name} --subjects {name} --defaults"));
+    }
+    let streams = console.world.streams();
+    let offline = streams.iter().find(|stream| &**stream.name == "BBB").unwrap();
+    let server = console.world.name(offline.leader().unwrap()).to_owned();
+    console.assert_done(&format!("fault crash {server}"));
+    console.wait(Span::secs(15));
+    let (output, _) = console.enter("nats stream ls");
+    assert!(output.lines().any(|it| it.contains("Inaccessible") && it.contains("BBB")), "{output}");
+    for name in ["AAA", "BBB", "CCC"] {
+        assert_eq!(output.matches(name).count(), 1, "{output}");
+    }
+}
