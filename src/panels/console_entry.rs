@@ -43,7 +43,12 @@ pub(super) struct PrintedEntry {
 impl PrintedEntry {
     pub(super) fn new(player: PlayerHandle, entry: &ConsoleEntry, output: Output) -> Self {
         let running = matches!(output.state, CommandState::Running | CommandState::Listening);
-        let download = if running { None } else { player.download_of_line(entry.position) };
+        // A line without calls has the same position as the next one.
+        let download = if running || !entry.has_ops() {
+            None
+        } else {
+            player.download_of_line(entry.position)
+        };
         let (client, typed) = entry.prompt();
         Self {
             position: entry.has_ops().then_some(entry.position),
