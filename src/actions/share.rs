@@ -25,8 +25,8 @@ const TO_MOMENT: &str =
 const TO_BEGINNING: &str = "Anyone who opens this link starts at the beginning.";
 const NO_SERVER: &str = "Nothing is stored on a server.";
 /// The sentence about what no link to a run has.
-const NO_CONSOLE: &str = "The link has your actions, but not the console's history, output or contexts, or files that no \
-     action has used.";
+const NO_CONSOLE: &str =
+    "The link has your actions, but not the console's history, output, contexts or list of files.";
 
 #[component]
 pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {

@@ -63,7 +63,6 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
     let is_busy = flag(|bar| bar.playing || bar.working || bar.busy.is_some());
     let clock = Memo::new(move |_| player.model.read().playback.clock.clone());
     let can_undo = flag(|bar| bar.can_undo);
-    let can_redo = flag(|bar| bar.can_redo);
     let is_playground = Memo::new(move |_| player.model.read().playground.is_some());
     let can_back = flag(|bar| bar.can_back);
     view! {
@@ -100,15 +99,6 @@ pub(crate) fn PlaybackBar(timeline: NodeRef<Div>) -> impl IntoView {
                         "Undo"
                     </button>
                     <Show when=move || is_playground.get()>
-                        <button
-                            type="button"
-                            class="btn playback__redo"
-                            title="Redo the undone action"
-                            aria-disabled=move || (!can_redo.get()).to_string()
-                            on:click=move |_| player.dispatch(PlayerCommand::Redo)
-                        >
-                            "Redo"
-                        </button>
                         <button type="button" class="btn" title="Start again" on:click=move |_| loader.restart()>
                             "Reset"
                         </button>

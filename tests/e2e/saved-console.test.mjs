@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, enter, more, open, openTab, output, rest, toEnd, visit } from "./support/page.mjs";
+import { button, enter, more, open, openTab, output, playback, rest, toEnd, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const notice = (page) => page.getByTestId("notice");
@@ -135,7 +135,7 @@ test("neither Play nor a reload repeats an undone action, and Redo does", async 
   await expect(bucket).toBeVisible();
   await toEnd(page);
   await expect(bucket).toBeVisible();
-  await button(page, "Redo").click();
+  await playback(page, "Redo the undone action");
   await expect(bucket).toBeHidden();
   await page.keyboard.press("z");
   await expect(bucket).toBeVisible();

@@ -98,7 +98,8 @@ impl SharedRun {
             }
         }
         if !sentences.is_empty() {
-            sentences.push("An object made from such a file gets random bytes instead.".to_owned());
+            sentences.push("The link has the name, size and SHA-256 digest of such a file, and an object made from it gets \
+                 random bytes.".to_owned());
         }
         if hidden_payloads > 0 {
             sentences
