@@ -105,7 +105,8 @@ impl<'a> Replay<'a> {
                         && (has_moved || !run.is_reproduced_by(playback.world()))
                     {
                         self.finish_last_action(playback).await;
-                        found[0] = None;
+                        // An earlier moment that is shown by a wrong count would look like lost work.
+                        found = [None, None, found[2]];
                     }
                     break;
                 }

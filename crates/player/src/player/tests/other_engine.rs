@@ -232,7 +232,6 @@ fn a_run_of_format_6_keeps_its_last_messages_whatever_its_counts() {
     let fewer = open_link(with_scaled_steps(&run.unwrap(), 80));
     for mut other in [more, fewer] {
         assert_contains(&other.view_model().notice.unwrap_or_default(), "another version");
-        other.complete(PlayerCommand::Last);
         let messages = |player: &Player, name| store_of(player.world(), US, name).len();
         assert_eq!(["ORDERS_US", "JOBS"].map(|name| messages(&other, name)), [3, 2]);
         assert_eq!(actions(&other), actions(&same));
