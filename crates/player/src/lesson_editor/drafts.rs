@@ -67,9 +67,9 @@ impl Drafts {
         Self { all: texts.map(|(id, text)| Draft::of_unknown_kind(id, text)).collect() }
     }
 
-    /// Returns whether one of the drafts has this text.
+    /// Returns whether one of the drafts has this text. Until one is stored, the editor has the template.
     pub fn contains(&self, text: &str) -> bool {
-        self.all.iter().any(|draft| draft.text == text)
+        self.all.iter().any(|draft| draft.text == text) || (self.all.is_empty() && text == TEMPLATE)
     }
 
     fn text_of(&self, id: DraftId) -> Option<&str> {
