@@ -17,7 +17,7 @@ fn open(groups: &[Vec<Value>], change: Change) -> Page {
         world.apply_input(input);
         true
     });
-    link.what_if = Some(LinkedWhatIf { change, shows_changed: true, shown: None });
+    link.what_if = Some(LinkedWhatIf::new(change));
     Page::open(&link).unwrap()
 }
 

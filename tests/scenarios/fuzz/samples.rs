@@ -147,7 +147,7 @@ pub(super) fn what_ifs() -> Vec<Vec<u8>> {
         let Some(mut offer) = kind.offers(&run).pop() else { continue };
         let Some(value) = offer.ready.pop() else { continue };
         let change = kind.change(&offer.target, value);
-        link.what_if = Some(LinkedWhatIf { change, shows_changed: true, shown: None });
+        link.what_if = Some(LinkedWhatIf::new(change));
         samples.push(serde_json::to_vec(&link).unwrap());
     }
     samples

@@ -100,6 +100,17 @@ impl SavedRun {
         files.collect()
     }
 
+    /// Returns whether a program has run that could read a file for which `is_private` holds.
+    pub fn has_program_run_with(&self, is_private: impl Fn(&File) -> bool) -> bool {
+        let is_private =
+            |content: &Content| matches!(content, Content::File(file) if is_private(file));
+        let could_read = |input: &Input| {
+            matches!(input, Input::Program { .. }) && contents_of(input).iter().any(is_private)
+        };
+        let mut inputs = self.inputs.iter().map(|saved| &saved.input);
+        inputs.any(could_read) && inputs.any(Input::is_reply)
+    }
+
     /// Replaces each payload that is the content of a private file by as many letters `x`: a file that is
     /// piped into a command becomes its payload. Returns the number of payloads that were replaced.
     pub fn hide_payloads(&mut self, is_private: impl Fn(&File) -> bool) -> usize {
@@ -136,6 +147,10 @@ impl SavedRun {
         }
         if count > 0 {
             self.outcome.clear();
+            self.final_outcome = None;
+            if let Some(what_if) = &mut self.what_if {
+                what_if.outcomes = None;
+            }
         }
         count
     }

@@ -50,6 +50,9 @@ pub struct SavedRun {
     /// The digest of the outcome at `end`, in hexadecimal; empty if there is none to compare.
     #[serde(rename = "r", default, skip_serializing_if = "String::is_empty")]
     outcome: String,
+    /// The last moment of a presentation, which lies after `end`, and the digest of the outcome there.
+    #[serde(rename = "e", skip_serializing_if = "Option::is_none")]
+    final_outcome: Option<(RecordedMoment, String)>,
     /// The digest of all events up to `end`, likewise. Only runs of format 6 and of tests have one.
     #[serde(rename = "d", default, skip_serializing_if = "String::is_empty")]
     event_digest: String,
@@ -108,6 +111,27 @@ pub struct LinkedWhatIf {
     /// The moment that is shown, in the run on the stage; none for both outcomes side by side.
     #[serde(rename = "p")]
     pub shown: Option<RecordedMoment>,
+    /// The digests of the outcomes of both settled runs; none before they have been computed.
+    #[serde(rename = "r", skip_serializing_if = "Option::is_none")]
+    outcomes: Option<[String; 2]>,
+}
+
+impl LinkedWhatIf {
+    /// Creates the what-if that shows both outcomes side by side.
+    pub const fn new(change: Change) -> Self {
+        Self { change, shows_changed: true, shown: None, outcomes: None }
+    }
+
+    /// Adds the digests of the outcomes, given the settled worlds of the original and of the changed run.
+    #[must_use]
+    pub fn with_outcomes(self, worlds: [&World; 2]) -> Self {
+        Self { outcomes: Some(worlds.map(|world| hexadecimal(outcome::digest(world)))), ..self }
+    }
+
+    /// Returns whether both settled worlds agree with the digests that were saved.
+    pub fn is_reproduced_by(&self, worlds: [&World; 2]) -> bool {
+        self.outcomes.is_none() || *self == self.clone().with_outcomes(worlds)
+    }
 }
 
 /// An input with its position and time in nanoseconds, both relative to the input before.
@@ -252,12 +276,20 @@ impl SavedRun {
     #[must_use]
     pub fn from_start(self, start: u64) -> Self {
         let is_presented = !self.inputs.is_empty() && start <= self.last_input_position();
+        let final_outcome = Some((self.end, self.outcome.clone()));
         let end = RecordedMoment::untimed(start);
-        Self { end, shown: None, is_presented, ..self.without_digests() }
+        Self { end, shown: None, is_presented, final_outcome, ..self.without_digests() }
+    }
+
+    /// Adds the digest of the outcome of a presentation, given the furthest world that it has reached.
+    #[must_use]
+    pub fn with_final_outcome(self, world: &World) -> Self {
+        let outcome = hexadecimal(outcome::digest(world));
+        Self { final_outcome: Some((RecordedMoment::now(world), outcome)), ..self }
     }
 
     fn without_digests(self) -> Self {
-        Self { outcome: String::new(), event_digest: String::new(), ..self }
+        Self { outcome: String::new(), final_outcome: None, event_digest: String::new(), ..self }
     }
 
     /// Returns the same actions at the same times, without what its programs did. Their code stays.
@@ -386,7 +418,8 @@ impl SavedRun {
         }
         check_count("a session", added_clients, MAX_ADDED_CLIENTS, "added apps")?;
         let shown = self.shown.map_or(0, |shown| shown.position);
-        let found = self.end.position.max(self.last_input_position()).max(shown);
+        let last = self.final_outcome.as_ref().map_or(0, |(moment, _)| moment.position);
+        let found = self.end.position.max(self.last_input_position()).max(shown).max(last);
         if found > limits.steps {
             return Err(FormatError::TooFar { found, limit: limits.steps });
         }

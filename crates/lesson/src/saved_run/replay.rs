@@ -57,6 +57,7 @@ impl SavedRun {
         }
         let mut times =
             vec![self.end.at.as_mut(), self.shown.as_mut().and_then(|it| it.at.as_mut())];
+        times.extend(self.final_outcome.iter_mut().map(|(moment, _)| moment.at.as_mut()));
         if let Some(followed) = &mut self.followed {
             times.extend([Some(&mut followed.stored), followed.shown.at.as_mut()]);
         }
@@ -91,6 +92,13 @@ impl SavedRun {
             }
         }
         (RecordedRun { topology: start.topology().clone(), inputs, end: world.position() }, world)
+    }
+
+    /// Returns whether all of a presentation, replayed from `start`, has the outcome that was saved.
+    pub async fn has_same_final_outcome(&self, start: &World, meter: &Meter) -> bool {
+        let Some((end, outcome)) = self.final_outcome.clone() else { return true };
+        let whole = Self { end, outcome, ..self.clone().without_digests() };
+        whole.is_reproduced_by(&whole.replayed(start, meter).await.1)
     }
 
     /// Returns the replay of its inputs, up to its end.

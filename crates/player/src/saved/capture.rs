@@ -77,12 +77,17 @@ pub struct SharedRun {
 impl SharedRun {
     /// Adds the contents of its files to the run of a link, except those for which `is_private` holds.
     pub fn new(mut run: SavedRun, is_private: impl Fn(&File) -> bool) -> Self {
+        // A program's replies have all that it has sent and printed.
+        let hides_programs = run.has_program_run_with(&is_private);
+        if hides_programs {
+            run = run.without_replies();
+        }
         let hidden_payloads = run.hide_payloads(&is_private);
         let (private, public): (Vec<_>, Vec<_>) = run
             .input_files()
             .into_iter()
             .partition(|file| file.bytes.is_some() && is_private(file));
-        let has_private_content = hidden_payloads > 0 || !private.is_empty();
+        let has_private_content = hides_programs || hidden_payloads > 0 || !private.is_empty();
         let run = run.with_contents(&public, Limits::LINK);
         let too_large = omitted_files(&public, &run);
         let lost: Vec<_> = public.into_iter().filter(|file| file.bytes.is_none()).collect();
@@ -104,6 +109,12 @@ impl SharedRun {
         if hidden_payloads > 0 {
             sentences
                 .push("What you piped from your own files is replaced by the letter x.".to_owned());
+        }
+        if hides_programs {
+            sentences.push(
+                "Your programs could read your own files, so the link has their code, but not what they did."
+                    .to_owned(),
+            );
         }
         Self { run, omissions: sentences.join(" "), has_private_content }
     }

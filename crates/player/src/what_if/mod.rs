@@ -26,8 +26,8 @@ use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_panels::lesson_panel::unlinked_words;
 use windtunnel_what_if::{CHANGES, Change};
 
-use super::player::Player;
 use super::player::command::{Direction, PlayerCommand};
+use super::player::{Player, VERSION_NOTICE};
 use damage::Damage;
 use pair::{Pair, Session};
 use preparation::{Comparison, Preparation};
@@ -274,7 +274,7 @@ impl WhatIf {
         let pair = self.pair.as_ref()?;
         let worlds = match (&pair.damage, pair.model.shows_both) {
             (Some(damage), Some(ComparedAt::Damage)) => damage.worlds.each_ref(),
-            _ => pair.runs.each_ref().map(|run| &run.world),
+            _ => pair.settled_worlds(),
         };
         side_by_side::pictures(worlds, player.view())
     }
@@ -349,7 +349,7 @@ impl WhatIf {
         change: Change,
     ) {
         stage.player.dispatch(PlayerCommand::DismissNotice);
-        self.start(stage, source, LinkedWhatIf { change, shows_changed: true, shown: None });
+        self.start(stage, source, LinkedWhatIf::new(change));
     }
 
     fn start(
@@ -408,9 +408,13 @@ impl WhatIf {
             let position = pair.opens_at.unwrap_or(pair.model.end);
             stage.player.dispatch(PlayerCommand::SeekPosition(position));
         }
+        let is_reproduced = wanted.is_reproduced_by(pair.settled_worlds());
         self.pair = Some(pair);
         if wanted.shown.is_none() {
             self.show_damage(stage);
+        }
+        if !is_reproduced {
+            stage.player.dispatch(PlayerCommand::ShowNotice(VERSION_NOTICE.to_owned()));
         }
     }
 

@@ -125,6 +125,11 @@ impl Pair {
         Ok(Self { original, change, runs, hidden, model, moment: None, damage: None, opens_at })
     }
 
+    /// Returns the settled worlds of the original and of the changed run.
+    pub(super) fn settled_worlds(&self) -> [&World; 2] {
+        self.runs.each_ref().map(|run| &run.world)
+    }
+
     /// Returns the run on the stage.
     pub(super) fn shown(&self) -> &RunSource {
         &self.runs[usize::from(self.model.shows_changed)].source
@@ -163,11 +168,14 @@ impl Pair {
 
     /// Returns a link to both runs, and to a moment of the one on the stage.
     pub(super) fn link(&self, moment: RecordedMoment) -> SavedRun {
-        let change = self.change.clone();
-        let shows_changed = self.model.shows_changed;
-        let shown = if self.model.shows_both.is_some() { None } else { Some(moment) };
+        let mut what_if =
+            LinkedWhatIf::new(self.change.clone()).with_outcomes(self.settled_worlds());
+        what_if.shows_changed = self.model.shows_changed;
+        if self.model.shows_both.is_none() {
+            what_if.shown = Some(moment);
+        }
         let mut link = self.original.link();
-        link.what_if = Some(LinkedWhatIf { change, shows_changed, shown });
+        link.what_if = Some(what_if);
         link
     }
 }

@@ -6,6 +6,7 @@ use windtunnel_what_if::ChangeLine;
 
 use super::{ComparedAt, OnStage, WhatIf, WhatIfMenu};
 use crate::Direction;
+use crate::player::tests::other_engine::{with_idle_steps, with_other_digest, with_scaled_steps};
 use crate::player::tests::overload::Page;
 use crate::player::tests::support::*;
 
@@ -40,6 +41,12 @@ impl Page {
         let mut choices = rows.flat_map(|row| row.targets).flat_map(|target| target.choices);
         let change = choices.find(|choice| choice.label == label).unwrap().change;
         self.command(|what_if, stage| what_if.choose(stage, change));
+    }
+
+    fn for_link(link: &SavedRun) -> Self {
+        let mut page = Self::open(SessionSource::Link(link.clone()));
+        page.command(|what_if, stage| what_if.open_link(stage, link));
+        page
     }
 
     fn replicas(&self) -> usize {
@@ -91,10 +98,43 @@ fn a_share_link_restores_both_compared_runs() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
     let link = SavedRun::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
-    let mut other = Page::open(SessionSource::Link(link.clone()));
-    other.command(|what_if, stage| what_if.open_link(stage, &link));
+    let other = Page::for_link(&link);
     assert_eq!(other.what_if.model(), page.what_if.model());
     assert_eq!(other.player.world().digest(), page.player.world().digest());
+}
+
+#[test]
+fn a_linked_what_if_keeps_its_moment_in_another_engine_and_says_if_an_outcome_has_changed() {
+    let mut page = Page::after_a_kill();
+    page.choose("R1");
+    page.command(WhatIf::switch);
+    page.play(PlayerCommand::StepBack);
+    let link = page.what_if.link(&page.player).unwrap();
+    assert!(link.what_if.as_ref().unwrap().shown.is_some());
+    for same in
+        [with_scaled_steps(&link, 80), with_scaled_steps(&link, 120), with_idle_steps(&link)]
+    {
+        let mut other = Page::for_link(&same);
+        assert!(other.what_if.model().pair.is_some());
+        assert_eq!(other.player.world().now(), page.player.world().now());
+        assert_eq!(other.player.view_model().notice, None);
+    }
+    for digest in ["/w/r/0", "/w/r/1"] {
+        let notice = Page::for_link(&with_other_digest(&link, digest)).player.view_model().notice;
+        assert_contains(&notice.unwrap(), "another version");
+    }
+}
+
+#[test]
+fn the_link_of_a_prepared_what_if_has_the_same_outcomes() {
+    for talk in ["quorum-lost", "power-cut"] {
+        let mut page = Page::for_lesson(&format!("talks/{talk}.md"));
+        page.command(|what_if, stage| what_if.ask(stage, 0));
+        page.command(|what_if, stage| assert!(what_if.move_slide(stage, Direction::Next)));
+        let link = page.what_if.link(&page.player).unwrap();
+        assert!(serde_json::to_value(&link).unwrap()["w"]["r"].is_array());
+        assert_eq!(Page::for_link(&link).player.view_model().notice, None, "{talk}");
+    }
 }
 
 #[test]

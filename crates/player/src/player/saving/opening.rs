@@ -29,7 +29,7 @@ use crate::player::timeline::Timeline;
 use crate::player::{LessonStart, OpenError, Opened, Player, SessionSource};
 
 /// The notice if a recorded session has another outcome now, or a run of format 6 has other events.
-const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
+pub(crate) const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
      another version of the simulator.";
 /// The notice if a recorded session has only the code of its programs.
 const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only its code is here.";
@@ -249,7 +249,7 @@ impl Opener<'_> {
         let replies_fit = found.replies_fit;
         if !replies_fit && !self.status.is_stopped.get() {
             drop(player);
-            (player, found) = self.replay_once(world, &run.clone().without_replies()).await;
+            (player, found) = self.replay_once(world.clone(), &run.clone().without_replies()).await;
         }
         // The digest of a run is that of the world at its end.
         self.show(&mut player, found.end).await;
@@ -259,6 +259,12 @@ impl Opener<'_> {
         } else {
             Some(Notice::Text(REPLIES_NOTICE.to_owned()))
         };
+        if player.notice.is_none()
+            && !self.status.is_stopped.get()
+            && !run.has_same_final_outcome(&world, self.meter).await
+        {
+            player.notice = Some(Notice::Text(VERSION_NOTICE.to_owned()));
+        }
         if let Some(shown) = run.shown {
             self.show(&mut player, found.shown).await;
             idle_until(shown, &mut player);

@@ -117,6 +117,11 @@ impl Playback {
             let end = after_last.map_or(left, |after_last| left.max(after_last));
             run = SavedRun::up_to(self.start_topology(), inputs, end.into());
             run.shown = Some(left.into());
+            if let Some(presentation) = self.timeline.presentation()
+                && let Some(branch) = self.timeline.history().branches().get(presentation.0)
+            {
+                run = run.with_final_outcome(branch.head());
+            }
         } else {
             run = self.run_to(self.timeline.history().head());
             run.shown = Some(RecordedMoment::now(self.world()));

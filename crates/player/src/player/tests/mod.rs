@@ -26,7 +26,7 @@ mod lessons;
 mod long_run;
 mod numbers;
 mod one_flow;
-mod other_engine;
+pub(crate) mod other_engine;
 mod outages;
 pub(crate) mod overload;
 mod past;

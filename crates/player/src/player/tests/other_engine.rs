@@ -44,7 +44,7 @@ fn outcome(world: &World) -> Vec<String> {
 }
 
 /// Returns a run with its counts of steps scaled, as an engine with more or fewer steps would have saved it.
-fn with_scaled_steps(run: &SavedRun, percent: u64) -> SavedRun {
+pub(crate) fn with_scaled_steps(run: &SavedRun, percent: u64) -> SavedRun {
     let inputs: Vec<u64> = run.inputs().iter().map(|logged| logged.position).collect();
     // An input itself always takes one position.
     let scale = |position: u64| {
@@ -59,7 +59,8 @@ fn with_scaled_steps(run: &SavedRun, percent: u64) -> SavedRun {
     }
     let decisions = (0..run.place.as_ref().map_or(0, |place| place.decisions.len()))
         .map(|index| format!("/l/decisions/{index}/p"));
-    let moments = ["/p/p", "/o/p", "/l/left/p", "/f/shown/p", "/w/p/p"].map(str::to_owned);
+    let moments =
+        ["/p/p", "/o/p", "/l/left/p", "/f/shown/p", "/w/p/p", "/e/0/p"].map(str::to_owned);
     for pointer in decisions.chain(moments) {
         if let Some(position) = json.pointer_mut(&pointer) {
             *position = json!(scale(position.as_u64().unwrap()));
@@ -80,12 +81,24 @@ fn idle_app(run: &SavedRun) -> ClientSpec {
 }
 
 /// Returns a run that adds the idle app just before its first input.
-fn with_idle_steps(run: &SavedRun) -> SavedRun {
+pub(crate) fn with_idle_steps(run: &SavedRun) -> SavedRun {
+    with_idle_steps_from(0, run)
+}
+
+/// Returns a run that adds the idle app just before the input with this index.
+fn with_idle_steps_from(index: usize, run: &SavedRun) -> SavedRun {
     let mut json = serde_json::to_value(run).unwrap();
     let rows = json["i"].as_array_mut().unwrap();
-    let (steps, nanos) = (rows[0][0].as_u64().unwrap(), rows[0][1].clone());
-    (rows[0][0], rows[0][1]) = (json!(1), json!(0));
-    rows.insert(0, json!([steps - 1, nanos, Input::AddClient(idle_app(run)), true]));
+    let (steps, nanos) = (rows[index][0].as_u64().unwrap(), rows[index][1].clone());
+    (rows[index][0], rows[index][1]) = (json!(1), json!(0));
+    rows.insert(index, json!([steps - 1, nanos, Input::AddClient(idle_app(run)), true]));
+    from_json(&json)
+}
+
+/// Returns a run whose digest at a JSON pointer is another outcome's.
+pub(crate) fn with_other_digest(run: &SavedRun, pointer: &str) -> SavedRun {
+    let mut json = serde_json::to_value(run).unwrap();
+    *json.pointer_mut(pointer).expect(pointer) = json!("0");
     from_json(&json)
 }
 
@@ -171,6 +184,49 @@ fn the_shown_moment_keeps_its_time() {
 }
 
 #[test]
+fn a_followed_message_keeps_its_moment() {
+    let mut player = open_playground("replicas");
+    player.play_line("nats pub -J orders.new x");
+    player.wait(1);
+    player.play_line("nats pub -J orders.new y");
+    let seq = store_of(player.world(), US, "ORDERS").last_seq();
+    player.click(Entity::Message { cluster: US, stream: "ORDERS".into(), seq });
+    player.play_out(PlayerCommand::Follow);
+    player.play_out(PlayerCommand::StepForward);
+    let run = player.playback.link();
+    assert!(run.followed.as_ref().unwrap().shown.position < run.end.position);
+    for other in [with_scaled_steps(&run, 80), with_scaled_steps(&run, 120), with_idle_steps(&run)]
+    {
+        let mut other = open_link(other);
+        assert!(other.playback.timeline.is_following());
+        assert_eq!(
+            (other.world().now(), other.caption()),
+            (player.world().now(), player.caption())
+        );
+    }
+}
+
+#[test]
+fn a_presentation_says_when_its_outcome_has_changed() {
+    let mut player = open_playground("replicas");
+    player.play_line("nats pub -J orders.new x");
+    player.play_line("nats pub -J orders.new y");
+    let link = player.playback.link_from_start().unwrap();
+    let mut speaker = open_link(link.clone());
+    speaker.play_out(PlayerCommand::StepForward);
+    speaker.play_out(PlayerCommand::ApplyInput(CRASH.at("us-east/n3")));
+    let interrupted = speaker.save(Limits::SAVED);
+    for run in [link, interrupted] {
+        assert!(run.is_presented);
+        for same in [with_scaled_steps(&run, 80), with_idle_steps(&run), run.clone()] {
+            assert_eq!(open_link(same).view_model().notice, None);
+        }
+        let notice = open_link(with_other_digest(&run, "/e/1")).view_model().notice;
+        assert_contains(&notice.unwrap(), "another version");
+    }
+}
+
+#[test]
 fn a_longer_setup_delays_all_actions_alike() {
     let mut player = open_playground("objects");
     player.play_line("nats stream add A --subjects a --defaults");
@@ -191,20 +247,24 @@ fn a_learner_keeps_their_place_and_their_actions() {
     let mut player = open_lesson(&small_lesson());
     player.play_lesson(Choose(1, Some(0)));
     player.play_lesson(Next);
+    let first_own = player.playback.inputs().len();
     player.play_line("nats kv add mine");
+    player.wait(1);
     player.play_line("nats pub orders.new x");
     let run = player.save(Limits::SAVED);
-    for percent in [100].into_iter().chain(PERCENTAGES) {
-        let start = LessonStart::Saved(with_scaled_steps(&run, percent));
+    let scaled = PERCENTAGES.map(|percent| with_scaled_steps(&run, percent));
+    let changed = scaled.into_iter().chain([with_idle_steps_from(first_own, &run), run.clone()]);
+    for (change, other) in changed.enumerate() {
+        let start = LessonStart::Saved(other);
         let mut other = Player::open(SessionSource::Lesson(small_lesson(), start)).unwrap();
         while other.tick(100.0) {}
-        assert_eq!(other.view_model().notice, None, "{percent}");
-        assert_eq!(actions(&other), actions(&player), "{percent}");
-        assert_eq!(outcome(other.world()), outcome(player.world()), "{percent}");
+        assert_eq!(other.view_model().notice, None, "{change}");
+        assert_eq!(actions(&other), actions(&player), "{change}");
+        assert_eq!(outcome(other.world()), outcome(player.world()), "{change}");
         assert_eq!(
             (other.panel().step, other.panel().next),
             (player.panel().step, player.panel().next),
-            "{percent}"
+            "{change}"
         );
     }
 }
@@ -213,10 +273,7 @@ fn a_learner_keeps_their_place_and_their_actions() {
 fn a_saved_lesson_says_when_its_outcome_has_changed() {
     let mut player = open_lesson(&small_lesson());
     player.play_lesson(Choose(1, Some(0)));
-    let mut json = serde_json::to_value(player.save(Limits::SAVED)).unwrap();
-    assert!(json["r"].is_string(), "{json}");
-    json["r"] = json!("0");
-    let start = LessonStart::Saved(from_json(&json));
+    let start = LessonStart::Saved(with_other_digest(&player.save(Limits::SAVED), "/r"));
     let mut other = Player::open(SessionSource::Lesson(small_lesson(), start)).unwrap();
     assert_contains(&other.view_model().notice.unwrap(), "another version");
 }

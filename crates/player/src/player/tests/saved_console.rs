@@ -236,3 +236,18 @@ fn a_dropped_file_that_is_piped_into_a_command_is_in_a_link_only_on_request() {
         assert_eq!(other.view_model().notice, None);
     }
 }
+
+#[test]
+fn what_a_program_did_with_a_dropped_file_is_in_a_link_only_on_request() {
+    let mut page = programs::fake::Page::new();
+    drop_file(&mut page.player, "key.txt", 9);
+    page.run_new("connect\norder\nprint key.txt");
+    for includes_dropped in [false, true] {
+        let (other, omissions) = shared(&page.player, includes_dropped);
+        let has_replies = other.playback.inputs().iter().any(|logged| logged.input.is_reply());
+        assert_eq!(has_replies, includes_dropped);
+        assert_eq!(omissions.contains("Your programs"), !includes_dropped, "{omissions}");
+        let (.., program) = other.world().programs().next().unwrap();
+        assert_contains(&program.fragments()[0].code, "print key.txt");
+    }
+}
