@@ -27,7 +27,7 @@ pub use format::looks::{Look, LookOf, Looks};
 pub use format::model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use format::motif::{Colour, Motif};
 pub use format::parse::{parse_snippet, unquoted, without_mark};
-pub use format::shown::ShownNames;
+pub use format::shown::{ShownNames, with_copies};
 pub use format::size::check_size;
 pub use format::{
     TEMPLATE, captions, chart, condition, controls, course, glossary, index, model, page,

@@ -2,6 +2,7 @@
 //!
 //! * [`check`]: the properties that must hold of every world.
 //! * [`conformance`]: replays recordings of the real nats-server.
+//! * [`designs`]: seeded random designs, as console lines.
 //! * [`fuzzer`]: tries almost valid inputs.
 //! * [`seeds`]: the seeds of a test, or those of a search.
 //! * [`worlds`]: starting worlds.
@@ -16,6 +17,7 @@
 
 pub mod check;
 pub mod conformance;
+pub mod designs;
 pub mod fuzzer;
 pub mod seeds;
 pub mod worlds;

@@ -38,14 +38,7 @@ impl ShownNames {
     pub fn streams(&self, world: &World) -> Vec<StreamName> {
         let is_named =
             |it: &StreamView<'_>| self.names.iter().any(|name| has_name(world, it, name));
-        let (mut unvisited, mut others): (Vec<_>, Vec<_>) =
-            world.streams().into_iter().partition(is_named);
-        let mut shown = Vec::new();
-        while let Some(origin) = unvisited.pop() {
-            unvisited.extend(others.extract_if(.., |it| copies_from(world, it, &origin)));
-            shown.push(StreamName { cluster: origin.cluster, name: Arc::clone(origin.name) });
-        }
-        shown
+        with_copies(world, &world.streams(), is_named)
     }
 
     /// Returns the named apps.
@@ -65,6 +58,22 @@ impl ShownNames {
         );
         Some(Diagnostic::new(self.line, what))
     }
+}
+
+/// Returns the chosen ones of a world's streams, followed by all that copy from them, directly or through
+/// others. A stream comes after the first of its origins.
+pub fn with_copies(
+    world: &World,
+    streams: &[StreamView<'_>],
+    is_chosen: impl Fn(&StreamView<'_>) -> bool,
+) -> Vec<StreamName> {
+    let (mut found, mut others): (Vec<_>, Vec<_>) = streams.iter().partition(|it| is_chosen(it));
+    let mut visited = 0;
+    while let Some(origin) = found.get(visited).copied() {
+        found.extend(others.extract_if(.., |it| copies_from(world, it, origin)));
+        visited += 1;
+    }
+    found.iter().map(|it| StreamName { cluster: it.cluster, name: Arc::clone(it.name) }).collect()
 }
 
 fn has_name(world: &World, stream: &StreamView<'_>, name: &str) -> bool {

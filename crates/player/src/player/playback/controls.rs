@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::EventId;
 use windtunnel_lesson::captions::Captions;
 use windtunnel_lesson::controls::{ControlState, Controls, Values};
 use windtunnel_lesson::{Lesson, Playthrough, ShownNames};
+use windtunnel_query::focus::flows::{Flow, flows};
 use windtunnel_query::pending::Pending;
 
 use super::Playback;
@@ -38,6 +39,13 @@ impl Playback {
         let step = self.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
         let of_step = step.and_then(|step| step.show.streams.as_ref());
         of_step.or_else(|| self.controls()?.shown_names(&self.choices))
+    }
+
+    /// Returns the flow to which the stage is limited; `None` if it shows all streams, or several flows.
+    pub fn shown_flow(&self) -> Option<Flow> {
+        let shown = self.shown_names()?.streams(self.world());
+        let is_shown = |flow: &Flow| shown.iter().all(|stream| flow.streams.contains(stream));
+        flows(self.world()).into_iter().find(|flow| shown.contains(&flow.root) && is_shown(flow))
     }
 
     /// Returns `pending` without the entries about streams and apps that the stage hides.

@@ -29,6 +29,7 @@ mod one_flow;
 pub(crate) mod other_engine;
 mod outages;
 pub(crate) mod overload;
+mod own_flows;
 mod past;
 mod picture;
 mod plain_figures;
