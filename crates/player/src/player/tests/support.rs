@@ -215,6 +215,11 @@ pub(crate) fn assert_captions_end_with(captions: &ShownCaptions, words: &[&str])
 /// Types lines, and lets a second pass after each.
 pub(crate) fn type_lines(world: &mut World, lines: &[&str]) {
     for line in lines {
+        // Only the terminal knows this program.
+        if let Some(seconds) = line.strip_prefix("sleep ") {
+            pass(world, seconds.parse().unwrap());
+            continue;
+        }
         let mut session = Session::new("cli");
         for input in session.enter(line, world) {
             world.try_apply_input(&input).expect(line);
