@@ -5,6 +5,7 @@ use windtunnel_engine::client::{Call, CallOutcome, Draft};
 use windtunnel_engine::kernel::{EventKind, Span, Time};
 use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::Note;
+use windtunnel_engine::world::results::{Count, Miss};
 use windtunnel_testing::check::sourcings_have_caught_up;
 
 use crate::cluster::{Cluster, api};
@@ -245,7 +246,7 @@ fn what_the_origin_removes_the_mirror_keeps() {
 }
 
 #[test]
-fn a_full_mirror_stops_and_goes_on_when_there_is_room() {
+fn a_full_mirror_misses_messages_and_reuses_their_sequences() {
     let full = r#"{"name":"M","mirror":{"name":"O"},"max_msgs":3,"discard":"new"}"#;
     let mut cluster = with_streams(&[ORIGIN, full]);
     cluster.client("app").publish_to("o", 5, &[]);
@@ -253,10 +254,34 @@ fn a_full_mirror_stops_and_goes_on_when_there_is_room() {
     assert_eq!(cluster.state("M"), (3, 1, 3));
     assert_eq!(cluster.client("app").stream_info("M")["mirror"]["lag"], 0);
     let refused = cluster.note_times("M", |what| matches!(what, SourcingNote::NotAccepted { .. }));
-    assert!((4..=8).contains(&refused.len()), "{refused:?}");
+    assert_eq!(refused.len(), 2);
+    assert_eq!(missed_seqs(&cluster), [4, 5]);
     cluster.client("app").api("STREAM.PURGE.M", "");
+    cluster.client("app").publish_to("o", 1, &[]);
     cluster.run_for(Span::secs(5));
-    assert_eq!(cluster.state("M"), (2, 4, 5));
+    assert_eq!(cluster.state("M"), (1, 4, 4));
+    assert_eq!(missed_seqs(&cluster), [4, 5]);
+    assert_eq!(cluster.world.sourcings()[0].behind, 0);
+    // A restart forgets the shift, so the mirror fetches 5 after all, and 6 a second time.
+    cluster.server("c").stop();
+    cluster.run_for(Span::secs(5));
+    cluster.heal();
+    cluster.run_for(Span::secs(30));
+    assert_eq!(cluster.state("M"), (3, 4, 6));
+    assert_eq!(missed_seqs(&cluster), [4]);
+    assert_eq!(cluster.world.results().count(Count::StoredTwice), 1);
+}
+
+/// Returns the sequences of the messages that a copy has rejected, and so missed.
+fn missed_seqs(cluster: &Cluster) -> Vec<u64> {
+    let results = cluster.world.results();
+    let mut seqs = Vec::new();
+    for entry in results.entries(Count::Missed) {
+        assert_eq!(entry.message.missed[0].why, Miss::Rejected);
+        seqs.push(entry.message.placements[0].id.seq);
+    }
+    seqs.sort_unstable();
+    seqs
 }
 
 #[test]

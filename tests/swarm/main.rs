@@ -33,6 +33,7 @@ mod replicas;
 mod seeds;
 mod storm;
 mod unrestrained;
+mod wiped_disks;
 mod worlds;
 
 use std::collections::BTreeMap;

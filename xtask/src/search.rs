@@ -60,6 +60,11 @@ const SEARCHES: &[Search] = &[
         program: Program::Tests { target: SWARM, filter: "every_world" },
     },
     Search {
+        name: "wiped-disks",
+        about: "the count of lost messages is what no client can read",
+        program: Program::Tests { target: SWARM, filter: "wiped_disks" },
+    },
+    Search {
         name: "replicas",
         about: "a replicated stream survives faults, scaling and moves",
         program: Program::Tests { target: SWARM, filter: "replicas::" },

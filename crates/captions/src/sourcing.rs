@@ -44,9 +44,12 @@ pub(crate) fn note(
             .text("has missed messages from ")
             .code(origin)
             .text(", so it asks for a new consumer"),
-        SourcingNote::Accepted { seq } => {
+        SourcingNote::Accepted { seq, shift } => {
             let out = out.class(Class::Deliver).text("copies ");
             let out = out.text(&format!("sequence {seq} of ")).code(origin);
+            if *shift > 0 {
+                return out.text(&format!(", which becomes sequence {} here", seq - shift));
+            }
             out.text(match kind {
                 SourcingKind::Mirror => ", which keeps its sequence and timestamp",
                 SourcingKind::Source => ", which gets a new sequence here",

@@ -69,8 +69,8 @@ pub struct Cell {
     pub content: Vec<Label>,
     /// A note on the message: "stored twice", "delivered 4×".
     pub note: Option<Label>,
-    /// True if a promoted mirror and its former origin have different messages under its sequence: it has
-    /// the sign ≠ on a corner.
+    /// True if a replica and its leader, or a promoted mirror and its former origin, differ under its
+    /// sequence: it has the sign ≠ on a corner.
     pub differs: bool,
     /// True if it is drawn solid, because it is a copy of the selected message or, without a selection, of
     /// the message that the caption is about.

@@ -80,6 +80,7 @@ impl Tone {
         match state {
             FlowState::InStep => Self::Ack,
             FlowState::Incomplete
+            | FlowState::Stuck
             | FlowState::Waiting
             | FlowState::Stalled
             | FlowState::Unreachable => Self::Deliver,

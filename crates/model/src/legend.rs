@@ -56,7 +56,8 @@ pub enum Sign {
     LostMessage,
     /// A solid red message: it was stored twice, done twice, repeated, skipped, given up or left behind.
     HarmedMessage,
-    /// The sign ≠ on a message: a promoted mirror and its former origin have different ones there.
+    /// The sign ≠ on a message: a replica and its leader, or a promoted mirror and its former origin, have
+    /// different ones there.
     Differs,
     /// A hatched message: its server is down.
     Unreachable,
@@ -124,7 +125,9 @@ impl Sign {
                 ("gone", "lost, or removed before it was read, processed or copied")
             }
             Self::HarmedMessage => ("harmed", "the label shows what went wrong"),
-            Self::Differs => ("differs", "origin and promoted mirror have different messages here"),
+            Self::Differs => {
+                ("diverged", "two replicas, or origin and promoted mirror, differ here")
+            }
             Self::Removed => ("removed", ""),
             Self::Old => {
                 ("old value or meta", "an earlier value of a key, or an object's metadata")

@@ -219,8 +219,8 @@ class Operations(Moves):
         fields = {self.copied: origin if self.copied == "mirror" else [origin]}
         if self.three and self.chance(0.6):
             fields = {"num_replicas": self.r.randint(1, 3)}
-        elif self.copied == "sources" and (self.retention != "limits" or not self.copy_keeps):
-            fields = {}  # with another filter, it would go on elsewhere (docs/simplified.md)
+        elif self.copied == "sources" and not self.copy_keeps:
+            fields = {}  # with another filter, it could copy its last message again (docs/simplified.md)
         edit = self.change("M", fields, conn=self.away, mask=MOVING)
         purge = call("api", "STREAM.PURGE.M", conn=self.away)
         return [self.let_settle(), edit if self.chance(0.7) else purge, call("sleep", 2000), *self.look()]

@@ -143,20 +143,15 @@ fn stored(world: &World) -> Stored {
     let mut stored = Stored::default();
     for view in world.streams() {
         let leader = view.best().unwrap().stream;
-        // After power cuts, a follower can be the only one to have a message.
-        for replica in &view.replicas {
-            let mut seen = BTreeSet::new();
-            for message in replica.stream.store().iter_from(0) {
-                if leader.store().get(message.seq).is_some_and(|it| it.payload != message.payload) {
-                    continue;
-                }
-                if !seen.insert(&message.payload) {
-                    stored.repeated.insert(text(&message.payload));
-                }
-                let is_original = leader.config().mirror.is_none()
-                    && message.header("Nats-Stream-Source").is_none();
-                *stored.has_original.entry(text(&message.payload)).or_default() |= is_original;
+        // What only a follower holds, no client can read.
+        let mut seen = BTreeSet::new();
+        for message in leader.store().iter_from(0) {
+            if !seen.insert(&message.payload) {
+                stored.repeated.insert(text(&message.payload));
             }
+            let is_original =
+                leader.config().mirror.is_none() && message.header("Nats-Stream-Source").is_none();
+            *stored.has_original.entry(text(&message.payload)).or_default() |= is_original;
         }
     }
     stored

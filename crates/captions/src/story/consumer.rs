@@ -205,7 +205,15 @@ pub(super) fn sourcing<'a>(
             from,
             Word::Number(*after)
         ),
-        SourcingNote::Accepted { seq } => {
+        SourcingNote::Accepted { seq, shift: shift @ 1.. } => tell!(
+            Topic::Copied,
+            "{} stores message {} from {} as message {}, because it reuses the numbers that it has dropped",
+            name,
+            Word::Number(*seq),
+            from,
+            Word::Number(seq - shift)
+        ),
+        SourcingNote::Accepted { seq, .. } => {
             let (before, now) = subjects(cx)?;
             let what = Word::Item(now, *seq);
             let remote = remote_copy::arriving(cx, stream);

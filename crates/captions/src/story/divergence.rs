@@ -1,4 +1,5 @@
-//! Stories about a promoted mirror and its former origin: what was left behind, and where they differ.
+//! Stories about a promoted mirror and its former origin: what was left behind, and where they differ. A
+//! replica can differ from its leader too.
 
 use std::sync::Arc;
 
@@ -46,13 +47,27 @@ pub(super) fn publisher_follows<'a>(cx: &Context<'a>, home: ClusterId) -> Option
     )
 }
 
-/// Returns the story of a stored message, if the other stream has a different one under its sequence.
+/// Returns the story of a stored message, if a replica or the other stream has a different one under its
+/// sequence.
 pub(super) fn stored<'a>(
     cx: &Context<'a>,
     stream: &'a Arc<str>,
     subject: &'a str,
     seq: u64,
 ) -> Option<Template<'a>> {
+    let replicas = cx.world().diverged_replicas(&cx.view(stream)?);
+    if let Some(replica) = replicas.iter().find(|it| it.seqs.contains(&seq)) {
+        let seq = Word::Number(seq);
+        return tell!(
+            Topic::SequenceDiffers,
+            "{} stores {} as message {}. The replica on {} has diverged: it keeps a different message {}",
+            cx.stream(stream),
+            Word::The(subject),
+            seq,
+            Word::Who(replica.server),
+            seq
+        );
+    }
     let divergences = cx.world().divergences();
     let mut differing = divergences.iter().filter(|divergence| divergence.differs(seq));
     let other = differing.find_map(|divergence| divergence.other(cx.cluster(), stream))?;

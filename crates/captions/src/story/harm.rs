@@ -154,6 +154,18 @@ impl Sentence<'_> {
         let copied = parts().find(|it| it.kind.count == Count::LostButCopied);
         let what = self.counted(all, "acknowledged ");
         let out = match harm.kind.cause {
+            HarmCause::Erased { .. } | HarmCause::Unspecified
+                if let Some(holder) = self.holder_of_all_lost() =>
+            {
+                let them = if all == 1 { "it" } else { "them" };
+                return self
+                    .stream(start(""))
+                    .text(&format!(" has lost {what}. "))
+                    .process(world.past(), holder)
+                    .text(&format!(
+                        " still has {them}, but the leader does not, so the replicas have diverged"
+                    ));
+            }
             HarmCause::LastCopyGone => {
                 return self
                     .stream(start(&format!("No copy is left of {what} that ")))
@@ -175,6 +187,14 @@ impl Sentence<'_> {
             Some(copied) if copied == all => out.text(". Only a copy still has them"),
             Some(copied) => out.text(&format!(". A copy still has {} of them", spelled(copied))),
         }
+    }
+
+    /// Returns the follower that holds all lost messages of the stream, if there is one.
+    fn holder_of_all_lost(&self) -> Option<ProcId> {
+        let view = self.world.stream_by_key(&self.harm.kind.stream)?;
+        let lost = self.world.lost_messages(&view);
+        let holder = lost.first()?.holder?;
+        lost.iter().all(|it| it.holder == Some(holder)).then_some(holder)
     }
 
     fn removed_unread(&self, cause: RemovalCause) -> CaptionBuilder {
@@ -228,6 +248,10 @@ impl Sentence<'_> {
             Miss::KnownId => {
                 let ids = self.pick("its message ID", "their message IDs");
                 return out.text(&format!(", because it had already seen {ids}"));
+            }
+            Miss::Rejected => {
+                let out = self.stream(out.text(" from "));
+                return out.text(&format!(", because its own limits left no room for {them}"));
             }
             Miss::Passed => return self.stream(out.text(" from ")),
         };

@@ -221,7 +221,9 @@ impl<'a> Context<'a> {
 
     /// Returns a message of a stream, if any server still has it.
     fn message(&self, stream: &str, seq: u64) -> Option<&'a Arc<StoredMessage>> {
-        self.view(stream)?.replicas.iter().find_map(|replica| get(replica.stream, seq))
+        let view = self.view(stream)?;
+        // The best replica comes first, because a diverged one has another message there.
+        view.best().into_iter().chain(&view.replicas).find_map(|replica| get(replica.stream, seq))
     }
 
     /// Returns the subject of a message that is or was in a stream.

@@ -15,6 +15,9 @@ pub fn reason(error: &ApiError) -> String {
         Some(&Refusal::WrongLastSequence { expected, actual, .. }) => {
             wrong_sequence(expected, actual)
         }
+        None if *error == ApiError::STREAM_SEQUENCE_NOT_MATCH => {
+            "it has dropped an earlier message, so its sequence numbers no longer match".to_owned()
+        }
         _ => format!("`{}`", error.description),
     }
 }

@@ -181,6 +181,7 @@ pub(crate) fn missed(
         Miss::KnownId => {
             "a message with the same `Nats-Msg-Id` had already been stored here.".to_owned()
         }
+        Miss::Rejected => format!("the {reader} rejected it and went on."),
         Miss::Passed => format!("the {reader} skipped it."),
     };
     format!("Missed permanently: {why}")

@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::StreamSource;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::{Miss, StreamKey};
 use windtunnel_engine::world::{MessageRef, MessageStatus, Obstacle, StreamView, World};
 
 use crate::cause::outage::OutageCause;
@@ -41,6 +41,14 @@ impl AtCopy<'_> {
             },
             MessageStatus::Missed(_) if self.has_lost_copy() => {
                 format!("Missed permanently: the {reader} lost its copy in a fault.")
+            }
+            MessageStatus::Missed(Miss::Rejected)
+                if let Some(error) = log.and_then(|log| log.rejection(message.id)) =>
+            {
+                format!(
+                    "Missed permanently: the {reader} dropped it, because {}.",
+                    refusal::reason(error)
+                )
             }
             MessageStatus::Missed(why) => missed(world.past(), message, why, reader, "copied"),
             MessageStatus::Waiting(_) if message.removal.is_some() => {

@@ -150,7 +150,12 @@ impl Server {
                 self.with_front(cx, |front, server| front.transfers.resume(server, &key))
             }
             Effect::HostConsumer(hosted) => self.host_consumer(cx, *hosted),
-            Effect::RemoveConsumer(id) => self.remove_consumer(cx, &id, ReplicaRemoval::Deleted),
+            Effect::RemoveConsumer(id) => {
+                self.remove_consumer(cx, &id, ReplicaRemoval::Deleted);
+                if let Some(led) = self.streams.led(&id.stream) {
+                    led.sweep_after_hidden_consumer(cx);
+                }
+            }
             Effect::ChangeStream(name, command, requester) => {
                 if let Some(mut led) = self.streams.led(&name) {
                     follow_ups.push(led.change(command, requester));
@@ -178,12 +183,13 @@ impl Server {
         &mut self,
         cx: &mut Context<'_>,
         name: &Arc<str>,
-        command: StreamCommand,
+        mut command: StreamCommand,
     ) {
         let Some(hosted) = self.streams.get_mut(name) else { return };
         let HostedStream { stream, group, leader, .. } = hosted;
         let Some((group, _)) = group else { return self.apply_stream(cx, name, &command, 0) };
         let group = Arc::clone(group);
+        leader.assign_seqs(stream, &mut command);
         leader.proposed(stream, &command);
         let before = cx.cause();
         self.propose(cx, &group, GroupEntry::Stream(Arc::new(command)));

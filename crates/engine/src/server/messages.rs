@@ -12,7 +12,8 @@ use crate::server::hosted::ConsumerId;
 
 use super::disk::Write;
 use super::frame::{Account, LeafOp, RouteOp};
-use super::hosted::Effects;
+use super::hosted::{Effect, Effects};
+use super::raft_member::GroupCall;
 use super::router::{Accepted, Address, InterestChange, MessageOrigin, RouteTarget, Trace, Traced};
 use super::{Context, Note, Server, Timer};
 
@@ -373,8 +374,9 @@ impl Server {
         match target {
             RouteTarget::Stream(stream) => self.check_and_propose(cx, stream, message),
             RouteTarget::Sourcing(name, id) => {
+                let is_server_full = self.streams.exceed_storage_of(name, &self.cluster);
                 self.with_led_stream(cx, name, |led, cx, cluster, effects| {
-                    led.sourcing_message(cx, cluster, id, message, effects);
+                    led.sourcing_message(cx, cluster, id, message, is_server_full, effects);
                 })
             }
             _ => {}
@@ -391,7 +393,13 @@ impl Server {
             traced.as_ref().map_or((message, false), |traced| (&traced.message, traced.only));
         let is_server_full = streams.exceed_storage_of(name, cluster);
         let Some(mut stream) = streams.led(name) else { return };
-        let mut decision = stream.check_publish(message, only_traced, now, cx.rng(), cluster);
+        // The leader of a replicated stream looks at its storage first, and makes way for another server.
+        let makes_way = is_server_full && !only_traced && !stream.stream.config().sealed;
+        let left_group = stream.group.as_ref().filter(|_| makes_way).map(|it| Arc::clone(&it.0));
+        let mut decision = match left_group {
+            Some(_) => PublishDecision::refused(ApiError::INSUFFICIENT_RESOURCES),
+            None => stream.check_publish(message, only_traced, now, cx.rng(), cluster),
+        };
         if is_server_full && matches!(decision, PublishDecision::Command(_)) {
             decision = PublishDecision::refused(ApiError::INSUFFICIENT_RESOURCES);
         }
@@ -415,6 +423,7 @@ impl Server {
             matches!(decision, PublishDecision::Fast { .. } | PublishDecision::Staged { .. });
         let mut effects = Effects::new();
         stream.add_effects(decision, message.reply.as_ref(), cluster.domain(), &mut effects);
+        effects.extend(left_group.map(|group| Effect::Group(group, GroupCall::StepDown(None))));
         if let Some(trace) = trace {
             self.publish_trace(cx, &trace);
         }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::jetstream::raft::Output;
+use crate::jetstream::raft::{Message, Output};
 use crate::kernel::ProcId;
 use crate::server::cluster::Asset;
 use crate::server::hosted::ConsumerId;
@@ -21,6 +21,13 @@ const COMPACT_AFTER: u64 = 4_096;
 impl Server {
     fn member(&mut self, group: &str) -> Option<&mut Member> {
         if group == META { self.cluster.meta.as_mut() } else { self.streams.member(group) }
+    }
+
+    /// Returns whether this server is over its limit of the storage that the stream of a group uses. It then
+    /// ignores the group's leader and starts no election, as in nats-server's `outOfResources`.
+    fn is_out_of_storage(&self, group: &str) -> bool {
+        let owner = if group == META { None } else { self.streams.owner_of(group) };
+        owner.is_some_and(|owner| self.streams.exceed_storage_of(&owner.stream, &self.cluster))
     }
 
     /// Restarts the groups from what is on disk, when the process starts.
@@ -50,7 +57,9 @@ impl Server {
             member.timer = None;
         }
         if !self.cluster.router.has_left && !self.is_lame_duck() {
-            self.with_group(cx, group, GroupCall::Tick);
+            let is_full = self.is_out_of_storage(group);
+            let tick = if is_full { GroupCall::TickWithoutCampaign } else { GroupCall::Tick };
+            self.with_group(cx, group, tick);
             if **group == *META {
                 self.adapt_to_servers(cx);
             }
@@ -79,7 +88,10 @@ impl Server {
         from: ProcId,
         frame: &RaftFrame,
     ) {
-        if self.cluster.router.has_left {
+        let is_from_leader =
+            matches!(frame.message, Message::Append { .. } | Message::InstallSnapshot { .. });
+        if self.cluster.router.has_left || (is_from_leader && self.is_out_of_storage(&frame.group))
+        {
             return;
         }
         if let Some(member) = self.member(&frame.group) {

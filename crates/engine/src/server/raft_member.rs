@@ -88,6 +88,8 @@ pub(crate) enum GroupCall {
     Restart { on_disk: bool },
     /// Handles the deadlines that are due.
     Tick,
+    /// Like `Tick`, but does not start an election.
+    TickWithoutCampaign,
     /// Continues after the entry with this index was written to disk.
     Written(u64),
     /// Transfers the leadership to the given member, or to any. If that is not possible, the leadership just
@@ -154,6 +156,7 @@ impl Member {
                 raft.restart(now, applied, &mut outputs);
             }
             GroupCall::Tick => raft.tick(now, &mut outputs),
+            GroupCall::TickWithoutCampaign => raft.tick_without_campaign(now, &mut outputs),
             GroupCall::Written(index) => raft.written(index, &mut outputs),
             GroupCall::StepDown(to) => {
                 let _ = raft.step_down(now, to, &mut outputs);

@@ -200,12 +200,13 @@ impl Statuses<'_> {
         let store = best.stream.store();
         let StoredId { seq, at } = message.id;
         let is_mirror = best.stream.config().mirror.is_some();
-        if is_mirror && store.get(seq).is_some_and(|copy| copy.at == at) {
+        let stream_log = world.stream_log(&view.key());
+        let log = stream_log.and_then(|log| log.copy(source));
+        let is_shifted = || log.is_some_and(|log| log.origin_seq(message.id) != seq);
+        if is_mirror && store.get(seq).is_some_and(|copy| copy.at == at) && !is_shifted() {
             return MessageStatus::Copied(Some(seq));
         }
         let tracked = world.tracked_as(&origin, message.id);
-        let stream_log = world.stream_log(&view.key());
-        let log = stream_log.and_then(|log| log.copy(source));
         if log.is_some_and(|log| log.has_dropped(message.id))
             && tracked.is_some_and(|it| it.missed_by(&view.key()).is_none())
         {

@@ -106,6 +106,7 @@ impl World {
                 for hosted_sourcing in hosted.sourcings.iter() {
                     let sourcing = &hosted_sourcing.sourcing;
                     let seq = hosted.stream.last_copied(sourcing.kind(), sourcing.id());
+                    let seq = seq.saturating_add(sourcing.shift());
                     let origin_cluster = self.origin_cluster(cluster, sourcing.source());
                     let mut view = SourcingView {
                         cluster,
@@ -148,23 +149,32 @@ impl World {
         }
     }
 
-    /// Sets `origin_server` and `behind` from the origin's replicas; `behind` from the furthest one.
+    /// Sets `origin_server` and `behind` from the origin's replicas; `behind` from the furthest one, unless
+    /// that has diverged from its leader.
     fn fill_in_origin_state(&self, view: &mut SourcingView<'_>) {
         let name = &view.sourcing.source().name;
         let consumer = view.consumer().cloned();
         let jetstream = self.origin_jetstream(view.cluster, view.sourcing.source());
         let mut last_seq = 0;
-        for (server, _, node) in self.servers() {
-            if Some(self.jetstream_of(server)) != jetstream {
-                continue;
-            }
-            let Some(hosted) = node.stream(name) else { continue };
+        let replicas = || {
+            let own = self.servers().filter(|(id, ..)| Some(self.jetstream_of(*id)) == jetstream);
+            own.filter_map(|(server, _, node)| Some((server, node.stream(name)?)))
+        };
+        let leaders = replicas().filter(|(_, hosted)| hosted.leading);
+        let leader_term =
+            leaders.filter_map(|(_, it)| Some(it.group.as_ref()?.1.raft.term())).max();
+        for (server, hosted) in replicas() {
             let known = consumer.as_ref().and_then(|consumer| hosted.consumers.get(consumer));
             if known.is_some_and(|it| it.leading) {
                 view.origin_server = Some(server);
             }
             let store = hosted.stream.store();
-            if store.last_seq() > last_seq {
+            let follows = !hosted.leading
+                && hosted
+                    .group
+                    .as_ref()
+                    .is_some_and(|(_, it)| Some(it.raft.last_term()) <= leader_term);
+            if store.last_seq() > last_seq && !follows {
                 last_seq = store.last_seq();
                 let next = view.seq.max(view.sourcing.duplicate_seq()).saturating_add(1);
                 view.behind = store.pending_of_any(&view.sourcing.filters(), next);

@@ -8,6 +8,7 @@ use windtunnel_engine::jetstream::sourcing::{
 };
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::world::results::CopyLog;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 use windtunnel_text::grouped;
 
@@ -33,6 +34,8 @@ pub enum FlowState {
     Starting,
     /// It has given up its consumer, and asks its origin for a new one.
     Resuming,
+    /// A mirror has rejected a message, and stores none of the later ones.
+    Stuck,
     /// It has no contact with its origin, although no fault blocks it any more.
     Waiting,
     /// It has every message of its origin, but a promoted mirror has taken the origin's place.
@@ -56,6 +59,7 @@ impl FlowState {
             Self::CatchingUp => "catching up",
             Self::Starting => "starting",
             Self::Resuming => "asking again",
+            Self::Stuck => "stuck",
             Self::Waiting => "waiting",
             Self::Stalled | Self::Unreachable => "no contact",
             Self::Superseded => "old origin",
@@ -77,6 +81,7 @@ impl FlowState {
                 "A delivery was lost on the way, or could not be stored. To keep the messages in order, it \
                  replaces its consumer with one that starts after its last message."
             }
+            Self::Stuck => "It has rejected a message, and copies nothing that comes after it.",
             Self::Waiting => {
                 "Its origin is reachable, but it has no contact yet. After a failed attempt, it backs off \
                  for up to two minutes."
@@ -136,6 +141,7 @@ pub struct Flow<'a> {
     pub missed: u64,
     /// The time since the origin was last heard from.
     pub silent: Option<Span>,
+    log: Option<&'a CopyLog>,
 }
 
 impl<'a> Flow<'a> {
@@ -169,6 +175,8 @@ impl<'a> Flow<'a> {
                 let origin = origin_of(world, streams, stream.cluster, source);
                 let missed = world.missed_from(&stream.key(), source);
                 let retry = view.and_then(|view| Retry::for_copy(world, &view));
+                let log = world.stream_log(&stream.key()).and_then(|log| log.copy(source));
+                let is_held_up = log.is_some_and(|log| log.rejected.is_some());
                 // Corrects the receiver's own state with facts that it notices late, or never.
                 let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
                     (FlowState::Leaderless, _) => FlowState::Leaderless,
@@ -187,6 +195,9 @@ impl<'a> Flow<'a> {
                         FlowState::Superseded
                     }
                     (FlowState::InStep, _) if missed > 0 => FlowState::Incomplete,
+                    (FlowState::CatchingUp, _) if is_held_up && kind == SourcingKind::Mirror => {
+                        FlowState::Stuck
+                    }
                     (state, _) => state,
                 };
                 flows.push(Self {
@@ -201,6 +212,7 @@ impl<'a> Flow<'a> {
                     missed,
                     silent: view.and_then(|view| view.silent_for(world)),
                     view,
+                    log,
                 });
             }
         }
@@ -359,7 +371,7 @@ impl<'a> Flow<'a> {
     /// Returns a message's sequence in the origin; none if it is not from there.
     pub fn origin_seq(&self, message: &StoredMessage) -> Option<u64> {
         if self.kind == SourcingKind::Mirror {
-            return Some(message.seq);
+            return Some(self.log.map_or(message.seq, |log| log.origin_seq(message.id())));
         }
         let header = message.headers.as_ref()?.get("Nats-Stream-Source")?;
         let (id, position) = parse_source_header(header)?;
@@ -428,7 +440,9 @@ pub fn lag(state: FlowState, behind: u64) -> Vec<String> {
     let lacks = format!("{} behind", grouped(behind));
     match state {
         FlowState::CatchingUp if behind > 0 => vec![lacks],
-        FlowState::Resuming | FlowState::Stalled | FlowState::Unreachable if behind > 0 => {
+        FlowState::Resuming | FlowState::Stuck | FlowState::Stalled | FlowState::Unreachable
+            if behind > 0 =>
+        {
             vec![format!("{word} · {lacks}"), word]
         }
         _ => vec![word],

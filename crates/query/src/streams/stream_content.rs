@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::jetstream::consumer::ConsumerCommand;
 use windtunnel_engine::jetstream::raft::{EntryData, LogEntry};
-use windtunnel_engine::jetstream::stream::StreamCommand;
+use windtunnel_engine::jetstream::stream::{Publication, StreamCommand};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::StreamState;
 use windtunnel_engine::server::GroupEntry;
@@ -119,9 +119,11 @@ fn unapplied<'a>(replica: &Replica<'a>) -> impl Iterator<Item = &'a StreamComman
 
 /// Returns a stream's last sequence after a command.
 fn last_after(command: &StreamCommand, last: u64) -> u64 {
+    let after =
+        |last: u64, it: &Publication| it.seq.map_or(last.wrapping_add(1), |seq| seq.max(last));
     match command {
-        StreamCommand::Publish(_) => last.wrapping_add(1),
-        StreamCommand::Batch(batch) => last.wrapping_add(batch.messages.len() as u64),
+        StreamCommand::Publish(publication) => after(last, publication),
+        StreamCommand::Batch(batch) => batch.messages.iter().fold(last, after),
         StreamCommand::Copy { seq, .. } | StreamCommand::Skip { to: seq } => last.max(*seq),
         _ => last,
     }

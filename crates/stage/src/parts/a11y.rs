@@ -126,6 +126,9 @@ pub(super) fn stream(names: Names<'_>, stream: &StreamView<'_>, stream_row: &Str
         Some(leader) => text.push_str(&format!(", leader {}", names.name(leader))),
         None => text.push_str(", no leader"),
     }
+    if let Some(diverged) = super::stream_health::diverged(names, stream).first() {
+        text.push_str(&format!(", {diverged}"));
+    }
     text
 }
 

@@ -1,7 +1,10 @@
-//! The marks on sequences under which a promoted mirror and its former origin have different messages.
+//! The marks on sequences under which there are different messages: in a promoted mirror and its former
+//! origin, or in a diverged replica and its stream.
 
 use windtunnel_engine::world::StreamView;
+use windtunnel_engine::world::results::DivergedReplica;
 use windtunnel_model::StreamRow;
+use windtunnel_query::Entity;
 use windtunnel_text::count;
 
 use super::StageContext;
@@ -9,11 +12,24 @@ use super::StageContext;
 /// Returns the first sequence under which a stream differs from another.
 pub(super) fn first_differing(cx: StageContext<'_>, owner: &StreamView<'_>) -> Option<u64> {
     let own = cx.divergences.iter().filter(|it| it.other(owner.cluster, owner.name).is_some());
-    own.filter_map(|divergence| divergence.seqs().next()).min()
+    let replicas = cx.world().diverged_replicas(owner);
+    let in_replicas = replicas.iter().filter_map(|it| it.seqs.first().copied());
+    own.filter_map(|divergence| divergence.seqs().next()).chain(in_replicas).min()
 }
 
 /// Marks the cells of a stream, on its row or on its card.
 pub(super) fn mark(cx: StageContext<'_>, owner: &StreamView<'_>, stream_row: &mut StreamRow) {
+    for DivergedReplica { server, seqs } in cx.world().diverged_replicas(owner) {
+        let rows = stream_row.replicas.iter_mut().filter(|row| row.server == server);
+        for cell in rows.flat_map(|row| &mut row.cells).filter(|cell| seqs.contains(&cell.seq)) {
+            cell.differs = true;
+            cell.a11y.push_str(&format!(", not the message that {} has there", owner.name));
+            // The stream has another message under this sequence, or none.
+            cell.is_lit = false;
+            cell.selected = false;
+            cell.entity = Entity::Server(server);
+        }
+    }
     for divergence in cx.divergences {
         let Some(other) = divergence.other(owner.cluster, owner.name) else { continue };
         let stream = other.name;

@@ -80,6 +80,8 @@ pub(super) struct Sequences<'a> {
     pub(super) first: u64,
     /// The last sequence that is in the log of a server.
     last_in_log: u64,
+    /// `last_in_log` of the stream as a whole.
+    last_in_use: u64,
     /// The last sequence that was acknowledged and lost, or else `last_in_log`.
     last_lost: u64,
     /// The lost messages, by the sequences that they had. The stream may have given these to others since.
@@ -108,7 +110,12 @@ impl<'a> Sequences<'a> {
         let rivals = rivals(owner);
         let mut last_in_log = last_seq(stream);
         let mut without_majority = Vec::new();
+        let diverged = world.diverged_replicas(owner);
         for replica in &owner.replicas {
+            // What a diverged replica has beyond the others is lost, and not on its way.
+            if diverged.iter().any(|it| it.server == replica.server) {
+                continue;
+            }
             let last_held = stream_content::last_seq_with_log(replica);
             let is_rival = rivals.contains(&replica.server);
             if is_rival && !std::ptr::eq(replica.stream, stream) {
@@ -132,6 +139,7 @@ impl<'a> Sequences<'a> {
                 .is_some_and(|(_, it)| it.is_compared),
             first: stream.store().first_seq().max(1),
             last_in_log,
+            last_in_use: last_in_log,
             last_lost,
             lost,
             harm: world.harm_in(&owner.key()),
@@ -381,7 +389,7 @@ impl<'a> Sequences<'a> {
 
     /// Returns the sequences of lost messages that the stream has given to other messages since.
     pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
-        self.lost.range(..=self.last_in_log).map(|(seq, _)| *seq)
+        self.lost.range(..=self.last_in_use).map(|(seq, _)| *seq)
     }
 
     /// Returns what the stream has at a sequence.
@@ -416,11 +424,17 @@ impl<'a> Sequences<'a> {
         };
         if seq <= stream_content::last_seq_with_log(own) {
             SequenceContent::InLog(stream_content::in_log(own, seq))
-        } else if replicas.any(|it| stream_content::get(it.stream, seq).is_some()) {
+        } else if replicas.any(|it| self.has_valid_message(it, seq)) {
             SequenceContent::Missing
         } else {
             SequenceContent::Nothing
         }
+    }
+
+    /// Returns whether a replica has stored a message under a sequence, other than one that is lost.
+    fn has_valid_message(&self, replica: &Replica<'_>, seq: u64) -> bool {
+        let lost = self.lost.get(&seq).map(LostMessage::place);
+        stream_content::get(replica.stream, seq).is_some_and(|it| Some(it.id()) != lost)
     }
 
     /// Returns [`SequenceContent::WithRival`] if the entry of a leader without a majority has this place.

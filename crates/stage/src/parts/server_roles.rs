@@ -5,6 +5,7 @@ use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::faults::WIN;
+use windtunnel_engine::world::results::DivergedReplica;
 use windtunnel_engine::world::{ClusterId, Replica, StreamView, World};
 use windtunnel_model::{Label, Point, Rect, ServerHex, TextStyle, Tone};
 use windtunnel_query::Entity;
@@ -67,6 +68,10 @@ pub(super) fn add(
         let tone = if is_cut_off { Tone::Fault } else { Tone::Muted };
         details.push(Detail { text: reach.join(", "), tone });
     }
+    let diverged = stream.map(|it| world.diverged_replicas(it)).unwrap_or_default();
+    if diverged.iter().any(|it| it.server == server) {
+        details.push(Detail { text: "diverged".to_owned(), tone: Tone::Fault });
+    }
     let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == RaftRole::Leader);
     if hex.state == ProcState::Down && has_led {
         details.push(Detail { text: "was the leader".to_owned(), tone: Tone::Muted });
@@ -95,7 +100,8 @@ pub(super) fn add(
 
     add_words(role(world, hex, replica), &details, row, hex);
     let is_named = |fault: &String| hex.words.iter().any(|label| label.text == *fault);
-    let contents = stream.zip(replica).map(|(stream, replica)| describe(stream, replica));
+    let contents =
+        stream.zip(replica).map(|(stream, replica)| describe(stream, replica, &diverged));
     ServerRole {
         names_faults: faults.iter().all(is_named),
         a11y: reach.into_iter().chain(contents).collect(),
@@ -156,9 +162,19 @@ fn disputed_term(stream: &StreamView<'_>, replica: &Replica<'_>) -> Option<Strin
 }
 
 /// Describes how much of a stream a replica has.
-fn describe(stream: &StreamView<'_>, replica: &Replica<'_>) -> String {
+fn describe(
+    stream: &StreamView<'_>,
+    replica: &Replica<'_>,
+    diverged: &[DivergedReplica],
+) -> String {
+    let seqs_of = |server| diverged.iter().find(|it| it.server == server).map(|it| &it.seqs);
+    if let Some(seqs) = seqs_of(replica.server) {
+        let (name, messages) = (stream.name, count(seqs.len() as u64, "message"));
+        return format!("has diverged: it holds {messages} that {name} does not have");
+    }
     let own = last_seq(replica.stream);
-    let highest = stream.replicas.iter().map(|it| last_seq(it.stream)).fold(own, u64::max);
+    let in_step = stream.replicas.iter().filter(|it| seqs_of(it.server).is_none());
+    let highest = in_step.map(|it| last_seq(it.stream)).fold(own, u64::max);
     let stored = if own < highest {
         format!("has {} up to message {own} of {highest}", stream.name)
     } else {

@@ -1,5 +1,5 @@
-//! The problems of a stream that are shown prominently: it has no leader or several, or only servers that
-//! are down have it.
+//! The problems of a stream that are shown prominently: it has no leader or several, only servers that
+//! are down have it, or its replicas have diverged.
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
@@ -52,8 +52,18 @@ pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> 
             };
             vec![long, "no majority".to_owned(), "no leader".to_owned()]
         }
-        0 if stream.leader().is_some() => Vec::new(),
+        0 if stream.leader().is_some() => diverged(names, stream),
         0 => vec!["no leader".to_owned()],
         leaders => vec![format!("{leaders} leaders")],
     }
+}
+
+/// Returns texts for the diverged replicas of a stream, longest first; none if it has none.
+pub(super) fn diverged(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> {
+    let long = match names.world().diverged_replicas(stream).as_slice() {
+        [] => return Vec::new(),
+        [only] => format!("{} has diverged", names.world().short_name(only.server)),
+        several => format!("{} replicas have diverged", several.len()),
+    };
+    vec![long, "diverged".to_owned()]
 }

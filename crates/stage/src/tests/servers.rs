@@ -1,8 +1,10 @@
 //! The signs and words of servers that are down or faulty.
 
+use windtunnel_console::CommandState;
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::world::faults::CLOCK;
-use windtunnel_model::{Label, ServerHex};
+use windtunnel_engine::world::results::Count;
+use windtunnel_model::{Cell, CellKind, Label, ReplicaRow, ServerHex};
 
 use super::*;
 
@@ -79,4 +81,61 @@ fn small_servers_have_a_sign_and_a_name_in_words() {
     let (sign, name) = give(&mut scene, CRASH.at(process));
     assert_eq!(sign, None);
     assert!(name.contains("down"), "{name}");
+}
+
+/// n3 misses two orders, and is elected with the vote of n1, which has lost its disk. Only n2 keeps them.
+fn with_diverged_replica() -> Scene {
+    let mut scene = Scene::playground("replicas");
+    for (line, seconds) in [
+        ("fault partition n3 n1,n2 --silent", 10),
+        ("checkout> nats pub -J orders.new 'order 3'", 0),
+        ("checkout> nats pub -J orders.new 'order 4'", 0),
+        ("fault crash n1 --lose-disk", 3),
+        ("fault crash n2", 3),
+        ("fault heal n3 n1", 0),
+        ("fault heal n3 n2", 2),
+        ("fault restart n1", 5),
+        ("fault heal all", 15),
+    ] {
+        assert_eq!(scene.enter(line), CommandState::Done, "{line}");
+        scene.wait(seconds);
+    }
+    scene
+}
+
+/// Returns for each server the sequences of its cells that have a property.
+fn seqs_where(scene: &mut Scene, has: impl Fn(&Cell) -> bool) -> Vec<Vec<u64>> {
+    let of_row =
+        |row: &ReplicaRow| row.cells.iter().filter(|it| has(it)).map(|it| it.seq).collect();
+    scene.stream_row("ORDERS").replicas.iter().map(of_row).collect()
+}
+
+#[test]
+fn orders_that_only_a_follower_keeps_are_drawn_as_lost_and_its_replica_as_diverged() {
+    let mut scene = with_diverged_replica();
+    let is_lost = |cell: &Cell| cell.kind == CellKind::Lost;
+    assert_eq!(seqs_where(&mut scene, is_lost), [vec![3, 4], vec![], vec![3, 4]]);
+    assert_eq!(seqs_where(&mut scene, |cell| cell.differs), [vec![], vec![3, 4], vec![]]);
+    let stage = scene.stage();
+    for (hex, is_diverged) in stage.servers.iter().zip([false, true, false]) {
+        assert_eq!(hex.words.iter().any(|word| word.text == "diverged"), is_diverged);
+        assert_eq!(hex.a11y.contains("diverged"), is_diverged, "{}", hex.a11y);
+    }
+    assert!(stage.stream_rows[0].a11y.contains("n2 has diverged"));
+    // As on real servers, n2 ignores the new 3 and 4, and is in step again from 5 on.
+    scene.run("nats pub -J orders.new new --count 3");
+    let stream = scene.world.stream(US, "ORDERS").unwrap();
+    assert!(stream.replicas.iter().all(|it| it.stream.store().last_seq() == 5));
+    assert_eq!(Vec::from_iter(&scene.world.diverged_replicas(&stream)[0].seqs), [&3, &4]);
+    // The row has no room for every cell, and keeps the first that differs.
+    assert_eq!(seqs_where(&mut scene, |cell| cell.differs), [vec![], vec![3], vec![]]);
+    assert_eq!(scene.world.results().count(Count::Lost), 2);
+}
+
+#[test]
+fn an_election_alone_does_not_bring_lost_orders_back() {
+    let mut scene = with_diverged_replica();
+    scene.apply(CRASH.at("us-east/n3"));
+    assert_eq!(scene.world.stream(US, "ORDERS").unwrap().leader(), None);
+    assert_eq!(scene.world.results().count(Count::Lost), 2);
 }

@@ -176,6 +176,14 @@ impl<E: Clone, S: Clone> Raft<E, S> {
         self.assert_invariants();
     }
 
+    /// Like [`Raft::tick`], but a follower whose election timer has run out stays a follower.
+    pub(crate) fn tick_without_campaign(&mut self, now: Time, out: &mut Vec<Output<E, S>>) {
+        if matches!(self.volatile.state, RoleState::Follower) && now >= self.next_deadline() {
+            self.reset_election(now);
+        }
+        self.tick(now, out);
+    }
+
     /// Returns the time at which [`Raft::tick`] has something to do next. It may change with every call of a
     /// method that takes `&mut self`.
     pub(crate) fn next_deadline(&self) -> Time {

@@ -114,6 +114,8 @@ pub struct Sourcing {
     seq: u64,
     /// See [`Self::duplicate_seq`].
     duplicate_seq: u64,
+    /// See [`Self::shift`].
+    shift: u64,
     /// The number of the last delivery that arrived in order.
     dseq: u64,
     lag: u64,
@@ -163,6 +165,7 @@ impl Sourcing {
             fails: 0,
             seq: 0,
             duplicate_seq: 0,
+            shift: 0,
             dseq: 0,
             lag: 0,
             origin_pending: u64::MAX,
@@ -197,6 +200,10 @@ impl Sourcing {
     /// Returns the subjects that it wants from the origin; none means all.
     pub fn filters(&self) -> Vec<Subject> {
         self.source.filters().map(Subject::from).collect()
+    }
+    /// Returns whether its stream has other sources with the same origin, and so a consumer for each filter.
+    pub(crate) fn is_one_of_several(&self) -> bool {
+        self.owner.several
     }
     /// Returns its progress.
     pub fn phase(&self) -> &Phase {

@@ -1,6 +1,7 @@
 //! Deliveries of an origin's consumer: messages, heartbeats and flow control requests.
 
 use crate::kernel::{Rng, Time};
+use crate::nats::api::{ApiError, Refusal};
 use crate::nats::limits::LimitError;
 use crate::nats::subject::matches;
 use crate::nats::{Delivery, Headers, Message, Subject};
@@ -26,6 +27,8 @@ pub enum Received {
 pub struct Incoming {
     /// Its sequence in the origin.
     pub seq: u64,
+    /// The origin's sequence of the message that was received before it.
+    pub previous_seq: u64,
     /// The time at which the origin stored it.
     pub at: Time,
     message: Result<Message, LimitError>,
@@ -115,19 +118,45 @@ impl Sourcing {
             _ => {}
         }
         self.dseq = dseq;
-        self.seq = seq;
+        let previous_seq = std::mem::replace(&mut self.seq, seq);
         self.is_recreated = false;
         self.origin_pending = pending;
         self.lag = pending.saturating_sub(1);
         let message = self.incoming(seq, message, rng);
-        Received::Accept(Incoming { seq, at: delivery.stored, message })
+        Received::Accept(Incoming { seq, previous_seq, at: delivery.stored, message })
     }
 
-    /// Handles a message that could not be stored: it counts as not accepted, and is delivered again by
-    /// another consumer. nats-server's `processInboundSourceMsg` does so for sources. A real mirror with one
-    /// replica that is full loses the message and gives its sequence to the next one; that is not simulated.
-    pub fn reject(&mut self, seq: u64) {
+    /// Handles a message that could not be stored. Returns whether to ask another consumer for it, as a
+    /// source does. A mirror with one replica just goes on if a limit is the reason (observed; see
+    /// nats-server's `processInboundMirrorMsg`).
+    pub fn reject(&mut self, seq: u64, error: &ApiError, replicated: bool) -> bool {
+        if self.kind == SourcingKind::Mirror && !replicated {
+            if let Some(Refusal::Full(_)) = error.reason.as_deref() {
+                self.shift += 1;
+                return false;
+            }
+            let limits = [
+                ApiError::MESSAGE_TOO_LARGE,
+                ApiError::STREAM_HEADER_TOO_LARGE,
+                ApiError::INSUFFICIENT_RESOURCES,
+            ];
+            if limits.iter().any(|limit| limit.err_code == error.err_code) {
+                return false;
+            }
+        }
         self.seq = self.seq.min(seq.saturating_sub(1));
+        true
+    }
+
+    /// Returns the number by which the sequences of a mirror are below those of its origin: it gives the
+    /// sequence of a message for which it had no room to the next one. A restart forgets that.
+    pub const fn shift(&self) -> u64 {
+        self.shift
+    }
+
+    /// Lets a mirror use the sequences of its origin again, because it has got more replicas.
+    pub(crate) const fn end_shift(&mut self) {
+        self.shift = 0;
     }
 
     /// Notes that a message was dropped, because its stream knew its ID.

@@ -101,11 +101,10 @@ impl Candidate<'_> {
         Ok(CheckVerdict::Store { wanted: self.is_wanted(), total })
     }
 
-    /// Checks a message that the origin already accepted.
+    /// Runs the checks that every mirror and source has for a message that its origin has accepted.
     pub(super) fn check_copied(&self) -> Result<(), ApiError> {
         self.check_not_sealed()?;
-        self.check_limits()?;
-        self.check_message_size(None)
+        Ok(self.check_limits()?)
     }
 
     /// Returns whether the message is to be stored. Under interest retention, a consumer must be interested.

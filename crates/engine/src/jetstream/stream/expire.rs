@@ -145,7 +145,7 @@ impl Stream {
         wanted: &dyn Fn(&str) -> bool,
     ) -> Publication {
         let wanted = self.config.retention != Retention::Interest || wanted(&message.subject);
-        Publication { message: Arc::new(message), at, wanted }
+        Publication { message: Arc::new(message), at, wanted, seq: None }
     }
 }
 

@@ -10,12 +10,14 @@ use super::atomic_batch::AtomicBatch;
 use super::counter::{SOURCES, Total};
 use super::fast_batch::FastBatch;
 use super::headers::SCHEDULE;
-use super::{Stream, StreamCommand};
+use super::{Publication, Stream, StreamCommand};
 
 /// The state that only the leader of a stream has.
 #[derive(Debug, Clone, Default)]
 pub struct Leader {
     pub(super) inflight: Inflight,
+    /// The last sequence that a proposed command uses up.
+    last_proposed_seq: u64,
     pub(super) batches: BTreeMap<Arc<str>, AtomicBatch>,
     pub(super) fast: BTreeMap<Arc<str>, FastBatch>,
 }
@@ -35,6 +37,28 @@ pub(super) struct Inflight {
 }
 
 impl Leader {
+    /// Gives the messages of a command of a replicated stream their sequences, before it is proposed.
+    pub fn assign_seqs(&mut self, stream: &Stream, command: &mut StreamCommand) {
+        let mut last = self.last_proposed_seq.max(stream.store.last_seq());
+        let mut assign = |publication: &mut Publication| {
+            // A stream that has run out of sequences decides when it applies the command.
+            publication.seq = last.checked_add(1);
+            last = last.saturating_add(1);
+        };
+        match command {
+            StreamCommand::Publish(publication) => assign(publication),
+            StreamCommand::Batch(batch) => batch.messages.iter_mut().for_each(assign),
+            StreamCommand::Copy { seq, .. } | StreamCommand::Skip { to: seq } => {
+                last = last.max(*seq);
+            }
+            StreamCommand::Purge(purge) if matches!(&*purge.filter, "" | ">") => {
+                last = last.max(purge.seq.saturating_sub(1));
+            }
+            _ => {}
+        }
+        self.last_proposed_seq = last;
+    }
+
     /// Notes that a command of a replicated stream was proposed.
     pub fn proposed(&mut self, stream: &Stream, command: &StreamCommand) {
         for message in messages(command) {

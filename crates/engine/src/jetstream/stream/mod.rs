@@ -128,6 +128,8 @@ pub struct Publication {
     /// True if a consumer needs it, under interest retention. A message without interest uses up a sequence
     /// and is not stored.
     pub wanted: bool,
+    /// The sequence that the leader of a replicated stream has given it; in a mirror, that of the origin.
+    pub seq: Option<u64>,
 }
 
 impl Publication {

@@ -154,6 +154,6 @@ impl Stream {
         if let Some(total) = total {
             total.write_to(&mut message);
         }
-        Publication { message: Arc::new(message), at, wanted }
+        Publication { message: Arc::new(message), at, wanted, seq: None }
     }
 }

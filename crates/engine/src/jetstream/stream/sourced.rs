@@ -16,7 +16,8 @@ use super::publish::Arrival;
 use super::{Applied, Publication, Stream, StreamCommand};
 
 impl Stream {
-    /// Checks a message of the mirrored stream, and returns the command that stores it.
+    /// Checks a message of the mirrored stream, and returns the command that stores it. For `shift`, see
+    /// [`crate::jetstream::sourcing::Sourcing::shift`].
     ///
     /// # Errors
     /// The reason why it cannot be stored.
@@ -24,6 +25,7 @@ impl Stream {
         &self,
         leader: &Leader,
         incoming: &Incoming,
+        shift: u64,
         arrival: Arrival<'_>,
         rng: &mut Rng,
     ) -> Result<StreamCommand, ApiError> {
@@ -31,13 +33,30 @@ impl Stream {
         let candidate = self.candidate(&leader.inflight, &message, arrival);
         candidate.check_copied()?;
         let wanted = candidate.is_wanted();
-        if wanted {
-            // A mirror is checked like a stream with one replica, however many it has.
-            let replicated = false;
-            candidate.check_discard_new(replicated)?;
+        // A replicated mirror proposes its messages without a look at its limits (observed).
+        if !arrival.replicated {
+            self.check_in_step(incoming, shift)?;
+            candidate.check_message_size(None)?;
+            if wanted {
+                candidate.check_discard_new(arrival.replicated)?;
+            }
         }
-        let publication = Publication { message: Arc::new(message), at: incoming.at, wanted };
-        Ok(StreamCommand::Copy { publication, seq: incoming.seq })
+        let Incoming { seq, at, .. } = *incoming;
+        let publication = Publication { message: Arc::new(message), at, wanted, seq: Some(seq) };
+        Ok(StreamCommand::Copy { publication, seq: seq.saturating_sub(shift) })
+    }
+
+    /// Checks that a mirror with one replica has accounted for the message before this one. It has not if
+    /// that was too large, or if a new consumer begins at a shifted sequence. A mirror that has never had a
+    /// message can begin anywhere, and a shifted one cannot skip sequences.
+    fn check_in_step(&self, incoming: &Incoming, shift: u64) -> Result<(), ApiError> {
+        let last_seq = self.store.last_seq();
+        let follows = incoming.previous_seq == last_seq.saturating_add(shift);
+        let is_in_step = match shift {
+            0 => follows || last_seq == 0,
+            _ => follows && incoming.seq - 1 == incoming.previous_seq,
+        };
+        if is_in_step { Ok(()) } else { Err(ApiError::STREAM_SEQUENCE_NOT_MATCH) }
     }
 
     /// Checks a message of a source, and returns the command that stores it. None if it was stored before.
@@ -54,6 +73,7 @@ impl Stream {
         let message = &*self.transformed(incoming.message()?, rng)?;
         let candidate = self.candidate(&leader.inflight, message, arrival);
         candidate.check_copied()?;
+        candidate.check_message_size(None)?;
         if candidate.duplicate_of().is_some() || candidate.check_no_duplicate_in_flight().is_err() {
             return Ok(None);
         }

@@ -51,15 +51,22 @@ impl Stream {
         message_size(self.config.storage, subject, headers, payload)
     }
 
-    /// Stores a message that was checked.
+    /// Stores a message that was checked. A replica that has applied entries which its leader has lost keeps
+    /// their messages, and ignores the new ones with these sequences (observed; see nats-server's
+    /// `applyStreamMsgOp`).
     pub(super) fn store_message(&mut self, publication: &Publication) -> Applied {
+        let next_seq = self.store.next_seq();
+        let seq = publication.seq.unwrap_or(next_seq);
+        if seq < next_seq {
+            return Applied::Passed;
+        }
         self.record_position(publication.message.headers.as_ref());
-        self.store_under(publication, self.store.next_seq())
+        self.store_under(publication, seq)
     }
 
     /// Stores a message under a sequence that was not used yet.
     pub(super) fn store_under(&mut self, publication: &Publication, seq: u64) -> Applied {
-        let Publication { message, at, wanted } = publication;
+        let Publication { message, at, wanted, .. } = publication;
         self.remember_id(message.header("Nats-Msg-Id"), seq, *at);
         if !wanted {
             self.store.skip_to(seq.saturating_sub(1));

@@ -146,6 +146,7 @@ errors_with_fixed_text! {
     STREAM_NAME_EXISTS = 10058, 400, "stream name already in use with a different configuration";
     STREAM_NOT_FOUND = 10059, 404, "stream not found";
     STREAM_NOT_MATCH = 10060, 400, "expected stream does not match";
+    STREAM_SEQUENCE_NOT_MATCH = 10063, 503, "expected stream sequence does not match";
     STREAM_SUBJECT_OVERLAP = 10065, 400, "subjects overlap with an existing stream";
     REPLICAS_NOT_SUPPORTED = 10074, 500, "replicas > 1 not supported in non-clustered mode";
     PEER_REMAP = 10075, 503, "peer remap failed";

@@ -52,7 +52,7 @@ impl Call<'_> {
     }
 
     /// Creates the durable consumer for an origin with interest or work queue retention. If it exists, only
-    /// its deliver subject changes.
+    /// its deliver subject and its filters change.
     fn create_acknowledging(
         &self,
         rng: &mut Rng,
@@ -69,7 +69,9 @@ impl Call<'_> {
             let moved = None;
             let pause = false;
             let old = ConsumerConfig::clone(&known.config);
-            let config = ConsumerConfig { deliver_subject: config.deliver_subject, ..old }.into();
+            let ConsumerConfig { deliver_subject, filter_subject, filter_subjects, .. } = config;
+            let config =
+                ConsumerConfig { deliver_subject, filter_subject, filter_subjects, ..old }.into();
             MetaCommand::UpdateConsumer { stream, consumer, config, moved, pause, requester }
         } else {
             let (assignment, preferred) = self.place_consumer(rng, config, assignment)?;

@@ -157,6 +157,12 @@ impl HostedStream {
         *self = Self { consumers, synced, ..Self::new(name, stream, group) };
     }
 
+    /// Returns the origin's sequence of the last message that a mirror has stored, or dropped for good.
+    pub fn last_mirrored(&self) -> u64 {
+        let shift = self.sourcings.first().map_or(0, |hosted| hosted.sourcing.shift());
+        self.stream.store().last_seq().saturating_add(shift)
+    }
+
     /// Returns whether its messages are on disk.
     pub(super) fn is_on_disk(&self) -> bool {
         self.stream.config().storage == Storage::File

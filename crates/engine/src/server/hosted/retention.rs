@@ -18,6 +18,8 @@ use super::{Effect, Effects, HostedConsumer, HostedStream, LedStream};
 
 /// The time after which a server checks again whether it knows all consumers.
 const SWEEP_RETRY_DELAY: Span = Span::secs(1);
+/// The time for which a standalone server keeps the messages of a deleted mirror or source (observed).
+const HIDDEN_CONSUMER_SWEEP_DELAY: Span = Span::secs(10);
 
 /// Returns whether one of these consumers wants messages on this subject. With interest retention, other
 /// messages are not stored.
@@ -169,6 +171,13 @@ impl LedStream<'_> {
         let messages = self.stream.store().iter_from(from);
         let unneeded = messages.filter(|message| !self.needs(message));
         self.remove(unneeded.map(|message| message.seq).collect(), effects);
+    }
+
+    /// Plans the removal of the messages that only the deleted consumer of a mirror or source wanted.
+    pub(crate) fn sweep_after_hidden_consumer(&self, cx: &mut Context<'_>) {
+        if self.stream.config().retention == Retention::Interest {
+            cx.set_timer(HIDDEN_CONSUMER_SWEEP_DELAY, Timer::Sweep(Arc::clone(&self.name)));
+        }
     }
 
     /// Removes the messages that all consumers are done with, when a stream changes to interest retention;

@@ -211,7 +211,13 @@ impl Sourcings {
             if configured(stream).any(|wanted| wanted == own) {
                 self.all.push(hosted);
             } else {
-                effects.push(self.end_effect(&hosted, true));
+                // A source whose filter has changed continues with its consumer.
+                let old = hosted.sourcing.source();
+                let namesakes = configured(stream).filter(|(_, new)| new.name == old.name);
+                let continues = matches!(&Vec::from_iter(namesakes)[..], [(kind, new)]
+                    if *kind == own.0 && new.external == old.external && new.consumer.is_none());
+                let for_good = !continues || hosted.sourcing.is_one_of_several();
+                effects.push(self.end_effect(&hosted, for_good));
             }
         }
     }

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use crate::jetstream::sourcing::{Incoming, Phase, Received, ResponseOutcome, SourcingKind};
 use crate::jetstream::stream::{Arrival, StreamCommand};
 use crate::nats::Message;
+use crate::nats::api::ApiError;
 use crate::server::cluster::Cluster;
+use crate::server::raft_member::GroupCall;
 use crate::server::{Context, SourcingNote};
 
 use super::retention::may_be_wanted;
@@ -21,6 +23,7 @@ impl LedStream<'_> {
         cluster: &Cluster,
         id: &Arc<str>,
         message: &Message,
+        is_server_full: bool,
         effects: &mut Effects,
     ) {
         let HostedStream { name, stream, group, sourcings, .. } = &mut *self.0;
@@ -46,7 +49,7 @@ impl LedStream<'_> {
                 effects.push(Effect::Within(note, caused));
             }
             Received::Accept(incoming) => {
-                self.check_from_origin(cx, cluster, id, &incoming, effects)
+                self.check_from_origin(cx, cluster, id, &incoming, is_server_full, effects)
             }
         }
     }
@@ -58,44 +61,64 @@ impl LedStream<'_> {
         cluster: &Cluster,
         id: &Arc<str>,
         incoming: &Incoming,
+        is_server_full: bool,
         effects: &mut Effects,
     ) {
         let next_index = self.next_index();
-        let HostedStream { name, stream, leader, consumers, sourcings, .. } = &mut *self.0;
+        let HostedStream { name, stream, group, leader, consumers, sourcings, .. } = &mut *self.0;
         let Some(HostedSourcing { sourcing, proposed, .. }) = sourcings.get_mut(id) else {
             return;
         };
         let wanted = may_be_wanted(cluster, cx.now(), name, consumers);
         let now = cluster.clock_time(cx.now());
         let domain = cluster.domain();
-        let arrival = Arrival { now, replicated: next_index.is_some(), domain, wanted: &wanted };
-        let decision = match sourcing.kind() {
+        let replicated = next_index.is_some();
+        let arrival = Arrival { now, replicated, domain, wanted: &wanted };
+        if replicated {
+            sourcing.end_shift();
+        }
+        let shift = sourcing.shift();
+        let mut decision = match sourcing.kind() {
             SourcingKind::Mirror => {
-                stream.check_mirrored(leader, incoming, arrival, cx.rng()).map(Some)
+                stream.check_mirrored(leader, incoming, shift, arrival, cx.rng()).map(Some)
             }
             SourcingKind::Source => stream.check_sourced(leader, incoming, arrival, cx.rng()),
         };
+        let mut caused = Effects::new();
+        let mut step_down = None;
+        if is_server_full && matches!(decision, Ok(Some(_))) {
+            decision = Err(ApiError::INSUFFICIENT_RESOURCES);
+            // A source takes the path of a publish, but a mirror keeps its leader (observed).
+            step_down = group.as_ref().filter(|_| sourcing.kind() == SourcingKind::Source);
+        }
         let seq = incoming.seq;
-        let what = match &decision {
-            Ok(Some(_)) => {
+        let mut retries = false;
+        let what = match decision {
+            Ok(Some(command)) => {
                 *proposed = next_index.unwrap_or(*proposed);
-                SourcingNote::Accepted { seq }
+                caused.push(Effect::ProposeStream(Arc::clone(name), command));
+                SourcingNote::Accepted { seq, shift }
             }
             Ok(None) => {
                 sourcing.drop_duplicate(seq);
                 SourcingNote::Duplicate { seq }
             }
             Err(error) => {
-                sourcing.reject(seq);
-                SourcingNote::NotAccepted { seq, error: error.clone() }
+                retries = sourcing.reject(seq, &error, replicated);
+                // The sequences that the origin has left out are used up before the message is checked.
+                if !retries && incoming.previous_seq < seq - 1 {
+                    let skip = StreamCommand::Skip { to: seq - 1 };
+                    caused.push(Effect::ProposeStream(Arc::clone(name), skip));
+                }
+                SourcingNote::NotAccepted { seq, error }
             }
         };
         let note = note_sourcing(name, sourcing, what);
-        let mut caused = Effects::new();
-        match decision {
-            Ok(Some(command)) => caused.push(Effect::ProposeStream(Arc::clone(name), command)),
-            Ok(None) => {}
-            Err(_) => sourcings.retry(cx, id, &mut caused),
+        if retries {
+            sourcings.retry(cx, id, &mut caused);
+        }
+        if let Some((group, _)) = step_down {
+            caused.push(Effect::Group(Arc::clone(group), GroupCall::StepDown(None)));
         }
         effects.push(Effect::Within(note, caused));
     }

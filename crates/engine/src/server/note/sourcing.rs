@@ -34,6 +34,8 @@ pub enum SourcingNote {
     Accepted {
         /// Its sequence in the origin.
         seq: u64,
+        /// See [`crate::jetstream::sourcing::Sourcing::shift`].
+        shift: u64,
     },
     /// A message was received whose message id is known: it is not stored.
     Duplicate {
@@ -55,9 +57,9 @@ impl SourcingNote {
     /// Returns the origin's sequence of the message it is about, if it is about one.
     pub fn seq(&self) -> Option<u64> {
         match self {
-            Self::Accepted { seq } | Self::Duplicate { seq } | Self::NotAccepted { seq, .. } => {
-                Some(*seq)
-            }
+            Self::Accepted { seq, .. }
+            | Self::Duplicate { seq }
+            | Self::NotAccepted { seq, .. } => Some(*seq),
             _ => None,
         }
     }
@@ -69,7 +71,9 @@ impl Fold for SourcingNote {
         match self {
             Self::Following { after, .. } => digest.word(*after),
             Self::Refused { err_code, .. } => digest.word(u64::from(*err_code)),
-            Self::Accepted { seq } | Self::Duplicate { seq } | Self::NotAccepted { seq, .. } => {
+            Self::Accepted { seq, .. }
+            | Self::Duplicate { seq }
+            | Self::NotAccepted { seq, .. } => {
                 digest.word(*seq);
             }
             Self::Asked | Self::NoAnswer | Self::Stalled | Self::Lost | Self::Ended => {}

@@ -9,7 +9,7 @@ use crate::jetstream::cow::CowMap;
 use crate::jetstream::sourcing::{source_id, stream_identity};
 use crate::jetstream::store::StoredId;
 use crate::kernel::Time;
-use crate::nats::api::{ApiError, StreamSource};
+use crate::nats::api::{ApiError, Refusal, StreamSource};
 use crate::server::HostedStream;
 use crate::world::World;
 
@@ -33,7 +33,7 @@ pub struct CopyLog {
     started: HistoryPoint,
     /// The origin's sequence after which it continues.
     pub passed: u64,
-    /// The origin's sequence of the last message that has arrived, and why it was not stored, if it was not.
+    /// The origin's sequence of the message that holds it up, and why that was not stored.
     pub rejected: Option<(u64, ApiError)>,
     /// The beginning of the names of its consumers at the origin, once it has asked for one.
     pub(super) consumer: Option<Arc<str>>,
@@ -41,6 +41,10 @@ pub struct CopyLog {
     pub(super) lacking: RangeInclusiveSet<u64>,
     /// The messages of the origin that it has dropped, because it knew their IDs.
     dropped: CowMap<StoredId, KnownFrom>,
+    /// The messages of the origin that a limit of the mirror has rejected.
+    rejections: CowMap<StoredId, ApiError>,
+    /// The origin's sequences of the copies that a mirror has stored under other ones.
+    pub(super) shifted: CowMap<StoredId, u64>,
     /// The messages that the origin had lost before the mirror or source was configured.
     lost_before: CowMap<StoredId, ()>,
 }
@@ -65,6 +69,34 @@ impl CopyLog {
     /// Returns whether it has dropped a message of the origin, because it knew its ID.
     pub(super) fn knew_id_of(&self, id: StoredId) -> bool {
         self.dropped.get(&id).is_some()
+    }
+
+    /// Returns why a mirror has rejected a message of the origin, if it has.
+    pub fn rejection(&self, id: StoredId) -> Option<&ApiError> {
+        self.rejections.get(&id)
+    }
+
+    /// Returns the origin's sequence of a message that a mirror has stored.
+    pub fn origin_seq(&self, copy: StoredId) -> u64 {
+        self.shifted.get(&copy).copied().unwrap_or(copy.seq)
+    }
+
+    /// Records that it has not stored the message with this sequence in the origin.
+    pub(super) fn read_rejection(&mut self, placements: &Placements, seq: u64, error: &ApiError) {
+        // This error only follows from an earlier one, which says more.
+        if *error == ApiError::STREAM_SEQUENCE_NOT_MATCH {
+            self.rejected.get_or_insert_with(|| (seq, error.clone()));
+            return;
+        }
+        // A full mirror does not wait for the message.
+        let goes_on = self.is_mirror && matches!(error.reason.as_deref(), Some(Refusal::Full(_)));
+        self.rejected = if goes_on { None } else { Some((seq, error.clone())) };
+        if self.is_mirror
+            && let Some(origin) = &self.origin
+            && let Some((id, _)) = placements.latest(origin, seq, Time::MAX)
+        {
+            self.rejections.insert(id, error.clone());
+        }
     }
 
     /// Looks up the origin of the stream `copy`, unless it is known. Its domain may be added later.
@@ -153,7 +185,7 @@ impl CopyLog {
         let mut position = 0;
         for hosted in replicas {
             if self.is_mirror {
-                position = position.max(hosted.stream.store().last_seq());
+                position = position.max(hosted.last_mirrored());
                 continue;
             }
             if let Some(stored) = hosted.stream.position(&id)

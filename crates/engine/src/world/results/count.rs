@@ -20,7 +20,7 @@ pub enum Count {
     NoAckRequested,
     /// Unanswered messages that were stored.
     StoredAnyway,
-    /// Acknowledged messages that no server has.
+    /// Acknowledged messages that no leader of a stream has or will get.
     Lost,
     /// Acknowledged messages that their stream has lost, and that another stream still has.
     LostButCopied,
@@ -186,8 +186,9 @@ impl Count {
                 name: "acknowledged-but-lost",
                 label: "Acknowledged but lost",
                 state: "lost",
-                meaning: "No server has the message, not even in a mirror. Messages that retention \
-                    removed do not count as lost.",
+                meaning: "The stream's leader does not have the message and will not get it, even if a \
+                    follower still holds it. No mirror has it either. Messages that retention removed do not \
+                    count as lost.",
                 moment: |_| None,
             },
             Self::LostButCopied => Row {

@@ -92,7 +92,7 @@ impl Losses {
         &mut self,
         world: &World,
         messages: &mut Messages,
-        placements: &Placements,
+        placements: &mut Placements,
         step: EventId,
     ) {
         let may_wait = self.at_risk > MAX_QUICK_SEARCH
@@ -104,11 +104,15 @@ impl Losses {
         self.searched_at = world.now();
         self.at_risk = 0;
         let streams = world.streams();
-        for key in placements.streams() {
+        for key in &placements.streams().cloned().collect::<Vec<_>>() {
             let best = streams.iter().find(|it| it.key() == *key).and_then(StreamView::best);
             let last_seq = best.map_or(0, |it| it.stream.store().last_seq());
             self.at_risk += placements.at_risk(key, last_seq).count();
             let lost = LostSearch { world, messages, placements }.in_stream(key, last_seq);
+            if best.is_some_and(|it| it.is_leader) {
+                let stranded = lost.iter().filter(|it| it.holder.is_some());
+                placements.set_stranded(key, &stranded.map(LostMessage::place).collect());
+            }
             let is_in_memory = best.is_some_and(|it| it.stream.config().storage == Storage::Memory);
             record(messages, key, &lost, &self.cause(key.jetstream, is_in_memory, step));
         }

@@ -8,7 +8,7 @@ use crate::jetstream::raft::EntryData;
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Stream, StreamCommand};
 use crate::kernel::{ProcId, Time};
-use crate::server::{GroupEntry, GroupRaft, HostedStream};
+use crate::server::{GroupEntry, GroupRaft, HostedStream, Server};
 use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
 
 use super::messages::{MessageId, Messages, StreamKey, digest};
@@ -46,7 +46,17 @@ pub struct LostMessage {
     pub seq: u64,
     /// [`Count::LostButCopied`] if another stream has it, and else [`Count::Lost`].
     pub count: Count,
+    /// A follower that still holds it. That does not help, because a leader never copies from a follower.
+    pub holder: Option<ProcId>,
+    at: Time,
     pub(super) id: MessageId,
+}
+
+impl LostMessage {
+    /// Returns the sequence and the time that it had.
+    pub const fn place(&self) -> StoredId {
+        StoredId { seq: self.seq, at: self.at }
+    }
 }
 
 /// A search for lost messages.
@@ -59,7 +69,7 @@ pub(super) struct LostSearch<'a> {
 impl LostSearch<'_> {
     /// Returns the lost messages of a stream that ends at `last_seq`, oldest first.
     pub(super) fn in_stream(&self, key: &StreamKey, last_seq: u64) -> Vec<LostMessage> {
-        let streams = LazyCell::new(|| Holders::for_all_streams(self.world));
+        let streams = LazyCell::new(|| Holders::for_all_streams(self.world, self.placements));
         let mut lost = BTreeMap::new();
         for (place, id) in self.placements.at_risk(key, last_seq) {
             let Some(message) = self.messages.get(id) else { continue };
@@ -73,7 +83,8 @@ impl LostSearch<'_> {
                 _ if is_lost_by_its_stream(&streams, message) => Count::LostButCopied,
                 _ => continue,
             };
-            lost.insert(id, LostMessage { seq: place.seq, count, id });
+            let holder = streams.get(key).and_then(|it| it.holder_of(place));
+            lost.insert(id, LostMessage { seq: place.seq, count, holder, at: place.at, id });
         }
         lost.into_values().collect()
     }
@@ -144,10 +155,14 @@ enum MessageLocation {
 struct Holders<'a> {
     leader: Option<&'a Stream>,
     replicas: Vec<Holder<'a>>,
+    placements: &'a Placements,
 }
 
 struct Holder<'a> {
+    server: ProcId,
     stream: &'a Stream,
+    /// True if it follows a leader, or will have to: see [`is_overruled`].
+    is_overruled: bool,
     /// The times and payloads of the messages in its Raft log that are not applied yet.
     unapplied: BTreeSet<(Time, u64)>,
     location: MessageLocation,
@@ -167,7 +182,7 @@ pub(super) fn find_missing(world: &World, record: &Record) -> Missing {
     if !record.has_crashed && world.servers().all(|(server, ..)| is_reachable(world, server)) {
         return missing;
     }
-    let streams = Holders::for_all_streams(world);
+    let streams = Holders::for_all_streams(world, &record.placements);
     for (id, message) in record.messages.iter().filter(|(_, message)| should_exist(message)) {
         let location = locate(&streams, message, &message.placements);
         if location == MessageLocation::Nowhere {
@@ -233,13 +248,20 @@ fn is_reachable(world: &World, server: ProcId) -> bool {
 }
 
 impl<'a> Holders<'a> {
-    fn for_all_streams(world: &'a World) -> BTreeMap<StreamKey, Self> {
-        world.streams().iter().map(|view| (view.key(), Self::new(world, view))).collect()
+    fn for_all_streams(world: &'a World, placements: &'a Placements) -> BTreeMap<StreamKey, Self> {
+        world
+            .streams()
+            .iter()
+            .map(|view| (view.key(), Self::new(world, view, placements)))
+            .collect()
     }
 
-    fn new(world: &World, view: &StreamView<'a>) -> Self {
+    fn new(world: &World, view: &StreamView<'a>, placements: &'a Placements) -> Self {
+        let leader = view.best().filter(|best| best.is_leader);
         let holder = |replica: &Replica<'a>| Holder {
+            server: replica.server,
             stream: replica.stream,
+            is_overruled: leader.is_some_and(|leader| is_overruled(world, view, replica, leader)),
             unapplied: unapplied(replica),
             location: if is_reachable(world, replica.server) {
                 MessageLocation::Reachable
@@ -249,7 +271,12 @@ impl<'a> Holders<'a> {
         };
         let mut replicas: Vec<Holder<'a>> = view.replicas.iter().map(holder).collect();
         replicas.sort_by_key(|holder| std::cmp::Reverse(holder.location));
-        Self { leader: view.best().filter(|best| best.is_leader).map(|best| best.stream), replicas }
+        Self { leader: leader.map(|leader| leader.stream), replicas, placements }
+    }
+
+    /// Returns a server that has stored a message.
+    fn holder_of(&self, id: StoredId) -> Option<ProcId> {
+        self.replicas.iter().find(|holder| holder.has_stored(id)).map(|holder| holder.server)
     }
 
     fn find(&self, placement: &Placement, payload: u64) -> MessageLocation {
@@ -262,14 +289,50 @@ impl<'a> Holders<'a> {
         {
             return MessageLocation::Nowhere;
         }
+        // An election alone brings nothing back.
+        if self.leader.is_none() && self.placements.is_stranded(&placement.stream, placement.id) {
+            return MessageLocation::Nowhere;
+        }
         let has_message = |holder: &&Holder<'_>| {
-            holder.stream.store().get(seq).is_some_and(|found| found.at == at)
-                || holder.unapplied.contains(&(at, payload))
+            holder.has_stored(placement.id) || holder.unapplied.contains(&(at, payload))
         };
-        self.replicas
-            .iter()
-            .find(has_message)
-            .map_or(MessageLocation::Nowhere, |holder| holder.location)
+        let mut holders = self.replicas.iter().filter(has_message);
+        match holders.clone().next() {
+            Some(nearest) if holders.any(|holder| !holder.is_overruled) => nearest.location,
+            _ => MessageLocation::Nowhere,
+        }
+    }
+}
+
+impl Holder<'_> {
+    fn has_stored(&self, id: StoredId) -> bool {
+        self.stream.store().get(id.seq).is_some_and(|found| found.at == id.at)
+    }
+}
+
+/// Returns whether a replica has to follow a leader, so that it can add nothing to the stream. That is not so
+/// if the leader is out of date itself: the replica has entries of a later term, or its server knows of a
+/// later change of the stream's group.
+fn is_overruled(
+    world: &World,
+    view: &StreamView<'_>,
+    replica: &Replica<'_>,
+    leader: &Replica<'_>,
+) -> bool {
+    if replica.server == leader.server {
+        return false;
+    }
+    let [own_server, leading_server] = [replica, leader].map(|it| world.server(it.server));
+    let group =
+        |server: Option<&Server>| Some(Arc::clone(&server?.stream(view.name)?.group.as_ref()?.0));
+    match replica.raft.zip(leader.raft) {
+        Some((own, leading)) if group(own_server) == group(leading_server) => {
+            own.last_term() <= leading.term()
+        }
+        _ => {
+            let known = |server: Option<&Server>| server?.meta().map(GroupRaft::applied);
+            known(own_server) < known(leading_server)
+        }
     }
 }
 

@@ -180,6 +180,8 @@ pub enum Miss {
     SequenceReused,
     /// The stream of the source knew its `Nats-Msg-Id` from another message.
     KnownId,
+    /// A limit of the mirror has rejected it, and the mirror has gone on.
+    Rejected,
     /// The reader has passed it without a delivery, as a consumer does in a purge.
     Passed,
 }
@@ -398,7 +400,7 @@ impl TrackedMessage {
             }
             // A message that no other stream has is lost, or was never promised.
             Miss::Lost => self.placements.iter().any(|it| it.stream != missed.origin),
-            Miss::SequenceReused | Miss::KnownId | Miss::Passed => true,
+            Miss::SequenceReused | Miss::KnownId | Miss::Rejected | Miss::Passed => true,
         })
     }
 

@@ -349,6 +349,9 @@ impl Judge<'_> {
         if has_passed && log.knew_id_of(*id) {
             return Some(Miss::KnownId);
         }
+        if has_passed && log.rejection(*id).is_some() {
+            return Some(Miss::Rejected);
+        }
         if removal.is_some() {
             return Some(Miss::Removed);
         }

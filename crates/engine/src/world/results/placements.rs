@@ -1,6 +1,6 @@
 //! Which message each stream has stored under which sequence, and what its consumers' clients did with it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -26,6 +26,9 @@ pub(super) struct Placements {
     reused: BTreeMap<StreamKey, RangeInclusive<u64>>,
     /// For each stream that has dropped messages from a damaged disk, the range of their sequences.
     dropped: BTreeMap<StreamKey, RangeInclusive<u64>>,
+    /// For each stream, the messages that a leader has lost while a follower held them: true until a later
+    /// leader has them.
+    stranded: BTreeMap<StreamKey, CowMap<StoredId, bool>>,
 }
 
 /// The message of which a mirror or source has stored a copy.
@@ -72,7 +75,7 @@ impl Placements {
     }
 
     /// Returns the messages that a stream may have lost: those under sequences that it has used again or
-    /// dropped, or that follow `last_seq`. A message may be listed twice.
+    /// dropped, that follow `last_seq`, or that were stranded. A message may be listed twice.
     pub(super) fn at_risk(
         &self,
         stream: &StreamKey,
@@ -83,7 +86,26 @@ impl Placements {
             self.after(stream, seqs.start().saturating_sub(1))
                 .take_while(|(id, _)| seqs.contains(&id.seq))
         });
-        earlier.chain(self.after(stream, last_seq))
+        let stranded = self.stranded.get(stream).into_iter().flat_map(|ids| ids.iter());
+        let stranded = stranded.filter_map(|(id, _)| Some((*id, self.get(stream, *id)?)));
+        earlier.chain(self.after(stream, last_seq)).chain(stranded)
+    }
+
+    /// Returns whether the latest leader of a stream had lost a message that a follower held.
+    pub(super) fn is_stranded(&self, stream: &StreamKey, id: StoredId) -> bool {
+        self.stranded.get(stream).and_then(|ids| ids.get(&id)) == Some(&true)
+    }
+
+    /// Records which messages the leader of a stream has lost, although a follower holds them.
+    pub(super) fn set_stranded(&mut self, stream: &StreamKey, now: &BTreeSet<StoredId>) {
+        if now.is_empty() && !self.stranded.contains_key(stream) {
+            return;
+        }
+        let known = self.stranded.entry(stream.clone()).or_default();
+        let all: Vec<StoredId> = known.iter().map(|(id, _)| id).chain(now).copied().collect();
+        for id in all {
+            known.insert(id, now.contains(&id));
+        }
     }
 
     /// Records that a replica has dropped its messages from a sequence on. It may not use those again.
@@ -114,11 +136,12 @@ impl Placements {
         copy: &StreamKey,
         config: &StreamConfig,
         seq: u64,
-        Publication { message, at, .. }: &Publication,
+        Publication { message, at, seq: origin_seq, .. }: &Publication,
     ) -> Option<Original> {
         let origin = |source| world.origin_key(copy, source);
         if let Some(mirror) = &config.mirror {
             let origin = origin(mirror)?;
+            let seq = origin_seq.unwrap_or(seq);
             let message = self.get(&origin, StoredId { seq, at: *at })?;
             return Some(Original { message, origin, seq });
         }

@@ -125,7 +125,7 @@ impl Record {
             self.read_event(world, event);
         }
         self.misses.judge_due(world, &mut self.messages, &self.placements, &mut self.stream_logs);
-        self.losses.search_if_due(world, &mut self.messages, &self.placements, first);
+        self.losses.search_if_due(world, &mut self.messages, &mut self.placements, first);
         self.messages.harm_log.end_step(world, first);
         self.forget_events(world);
         // Reads each server once for a run of events at the same place.

@@ -144,7 +144,9 @@ impl Record {
                 log.read_start(after.saturating_add(1), HistoryPoint::now(world));
             }
             SourcingNote::Accepted { .. } => log.rejected = None,
-            SourcingNote::NotAccepted { seq, error } => log.rejected = Some((*seq, error.clone())),
+            SourcingNote::NotAccepted { seq, error } => {
+                log.read_rejection(&self.placements, *seq, error)
+            }
             SourcingNote::Duplicate { seq } => {
                 log.read_duplicate(&self.messages, &self.placements, *seq)
             }
@@ -271,6 +273,12 @@ impl Record {
             });
         if let Some(original) = &original {
             misses.check(stream, &original.origin, original.seq);
+            if original.seq != seq
+                && let Some(mirror) = replica.and_then(|it| it.config().mirror.as_ref())
+                && let Some(log) = stream_logs.copy_mut(world, stream, mirror)
+            {
+                log.shifted.insert(id, original.seq);
+            }
         }
         if replica.is_some_and(|it| it.config().allow_msg_ttl)
             && publication.message.header("Nats-TTL").is_some()

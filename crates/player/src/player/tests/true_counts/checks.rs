@@ -95,12 +95,23 @@ impl<'a> Comparison<'a> {
         Ok(())
     }
 
-    /// Returns whether a server has a message at a place that its leader has not given to another one.
+    /// Returns whether the leader has a message at a place, or a server that may yet take over has it.
     fn is_held(&self, place: &Place) -> bool {
         let Some(stream) = self.streams.get(&place.stream) else { return false };
-        let leader = stream.best().filter(|it| it.is_leader);
-        let at_leader = leader.and_then(|it| it.stream.store().get(place.id.seq));
-        at_leader.is_none_or(|it| it.id() == place.id) && place.is_on_a_server(stream)
+        let Some(leader) = stream.best().filter(|it| it.is_leader) else {
+            // Until the next leader, the verdict under the last one stands.
+            let lost = self.world.lost_messages(stream);
+            return place.is_on_a_server(stream)
+                && !lost.iter().any(|it| it.place() == place.id && it.holder.is_some());
+        };
+        let mut contenders = stream.clone();
+        contenders.replicas.retain(|it| {
+            let terms = it.raft.zip(leader.raft);
+            it.server == leader.server
+                || terms.is_none_or(|(own, leading)| own.last_term() > leading.term())
+        });
+        let at_leader = leader.stream.store().get(place.id.seq);
+        at_leader.is_none_or(|it| it.id() == place.id) && place.is_on_a_server(&contenders)
     }
 
     /// Checks that each acknowledged message is on a server, was removed, or is counted as lost.
