@@ -249,3 +249,13 @@ def _(c):
     c.cinfo("S", "C")
     c.api("STREAM.PURGE.S", {"seq": 3})
     c.cinfo("S", "C")
+
+
+@case("cluster-mirror-duplicate-window", "cluster", "cluster", topo=CLUSTER3)
+def _(c):
+    """A cluster drops a mirror's duplicate window, so the same request does not work twice."""
+    c.connect()
+    mirror = {"mirror": {"name": "S"}, "duplicate_window": 60_000_000_000}
+    config_only = {"mask": {"json.mirror": {"$optional": {"$any": True}}}}
+    for verb in ("CREATE", "CREATE", "UPDATE"):
+        c.api(f"STREAM.{verb}.M", {"name": "M", **mirror}, **config_only)

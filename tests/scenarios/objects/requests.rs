@@ -180,10 +180,10 @@ fn an_object_is_got_through_an_ordered_consumer() {
     app.expect_success(go);
     let sent = app.take_sent();
     assert_eq!(sent[1], format!("PUB $JS.API.DIRECT.GET.OBJ_b.{LOGO}"));
-    assert_eq!(sent[3], "SUB _INBOX.<nuid>");
-    assert!(sent[4].starts_with(&format!("PUB {CREATE}.<name>.$O.b.C.<nuid> ")), "{}", sent[4]);
-    assert_eq!(sent[5], "UNSUB");
-    assert!(sent[6].starts_with("PUB $JS.API.CONSUMER.DELETE.OBJ_b.<name>"), "{}", sent[6]);
+    assert_eq!(sent[2], "SUB _INBOX.<nuid>");
+    assert!(sent[3].starts_with(&format!("PUB {CREATE}.<name>.$O.b.C.<nuid> ")), "{}", sent[3]);
+    assert_eq!(sent[4], "UNSUB");
+    assert!(sent[5].starts_with("PUB $JS.API.CONSUMER.DELETE.OBJ_b.<name>"), "{}", sent[5]);
 
     // An empty object, and one that does not exist.
     app.put_object("logo.png", "");

@@ -48,6 +48,11 @@ const RULES: [Rule; 6] = [
         if_set: "mirror",
         text: "it follows the origin's `allow_direct`",
     },
+    Rule {
+        fields: &["duplicate_window"],
+        if_set: "mirror",
+        text: "a mirror in a cluster has none",
+    },
 ];
 
 /// Returns whether a value is a choice. Clients send 0, -1 and false where they want the default. Texts and
@@ -62,7 +67,12 @@ pub(super) fn adjusted<T: Serialize>(requested: &T, applied: &T) -> Option<Surpr
     let applied = serde_json::to_value(applied).ok()?;
     let is_set = |field: &str| applied.get(field).is_some_and(|it| !it.is_null() && *it != false);
     let mut adjustments = Vec::new();
+    // A bucket's duplicate window is its client library's choice, not the user's.
+    let is_bucket = requested["name"].as_str().is_some_and(|name| name.starts_with("KV_"));
     for (field, value) in requested.as_object()? {
+        if is_bucket && field == "duplicate_window" {
+            continue;
+        }
         if is_chosen(value) && applied.get(field) != Some(value) {
             let rule = RULES
                 .iter()

@@ -83,9 +83,6 @@ pub enum ObjectError {
     /// A deleted object cannot be changed.
     #[error("nats: cannot update meta for a deleted object")]
     UpdateDeleted,
-    /// No stream has the chunks.
-    #[error("nats: no stream matches subject")]
-    NoStream,
     /// The answer could not be read.
     #[error("nats: the answer could not be read")]
     BadAnswer,

@@ -12,7 +12,7 @@ use crate::client::object::{
 use crate::client::{Call, CallOutcome, Deliver, Delivery, Dialect, Draft, ReadOptions};
 use crate::kernel::{Span, Time};
 use crate::nats::Message;
-use crate::nats::api::response::{MsgGetResponse, StreamNamesResponse, decode_base64};
+use crate::nats::api::response::{MsgGetResponse, decode_base64};
 use crate::nats::api::{ApiError, ServerTime, StreamInfo, to_json_text};
 
 use super::{Script, StepResult, Stop, object_transfer as transfer};
@@ -164,23 +164,11 @@ fn last_message(
     }))
 }
 
-/// Returns the name of the stream from which to read a subject of the bucket. nats-py takes the bucket's own,
-/// and so can read a mirror, which has no subjects. The console asks for the stream with that subject, as
-/// nats.go did until 2024.
-pub(super) fn stream_of(op: &Op, script: &mut Script<'_>, subject: &str) -> StepResult<String> {
-    if op.dialect == Dialect::Python {
-        return Ok(name::stream(&op.bucket));
-    }
-    let names: StreamNamesResponse =
-        answer(script.api("STREAM.NAMES", body(op, "subject", subject))?)?;
-    let first = names.streams.and_then(|streams| streams.into_iter().next());
-    Ok(first.ok_or(ObjectError::NoStream)?)
-}
-
-/// Returns the call that reads the messages of a subject in order, to the end or continuously.
+/// Returns the call that reads the messages of a subject in order, to the end or continuously. Both libraries
+/// name the bucket's stream, and so can read a mirror, which has no subjects.
 pub(super) fn ordered(
     op: &Op,
-    stream: String,
+    bucket: &str,
     subject: &str,
     deliver: Deliver,
     to_end: bool,
@@ -192,7 +180,7 @@ pub(super) fn ordered(
         ..ReadOptions::default()
     };
     Call::Ordered {
-        stream,
+        stream: name::stream(bucket),
         filters: vec![subject.to_owned()],
         deliver,
         pull: false,
@@ -308,23 +296,21 @@ fn link(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     Ok(ObjectResult::Stored(info.into()))
 }
 
-/// Starts a list or watch: returns whether there is any meta, and the stream that has them.
-fn find_metas(op: &Op, script: &mut Script<'_>) -> StepResult<(bool, String)> {
+/// Starts a list or watch: returns whether there is any meta.
+fn has_metas(op: &Op, script: &mut Script<'_>) -> StepResult<bool> {
     let metas_pattern = name::metas(&op.bucket);
-    let has_metas = if_found(last_message(op, script, &op.bucket, &metas_pattern)?)?.is_some();
-    Ok((has_metas, stream_of(op, script, &metas_pattern)?))
+    Ok(if_found(last_message(op, script, &op.bucket, &metas_pattern)?)?.is_some())
 }
 
 /// Lists the objects. Without any meta, nats-py creates a consumer and ends it at once; here none is created.
 fn list(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
-    let (has_metas, stream) = find_metas(op, script)?;
-    if !has_metas {
+    if !has_metas(op, script)? {
         return Err(ObjectError::NoObjects.into());
     }
     let metas_pattern = name::metas(&op.bucket);
     let to_end = true;
     let messages =
-        script.read(ordered(op, stream, &metas_pattern, Deliver::LastPerSubject, to_end))?;
+        script.read(ordered(op, &op.bucket, &metas_pattern, Deliver::LastPerSubject, to_end))?;
     let mut found = Vec::new();
     let mut is_last_unreadable = false;
     for message in messages {
@@ -347,7 +333,7 @@ fn list(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
 
 /// Watches the metas. [`is_watched`] filters its messages.
 fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
-    let (_, stream) = find_metas(op, script)?;
+    has_metas(op, script)?;
     let deliver = match (op.updates, op.history) {
         (true, _) => Deliver::New,
         (false, true) => Deliver::All,
@@ -355,7 +341,7 @@ fn watch(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> {
     };
     let metas_pattern = name::metas(&op.bucket);
     let to_end = false;
-    Stop::finish(script.ask(ordered(op, stream, &metas_pattern, deliver, to_end))?.clone())
+    Stop::finish(script.ask(ordered(op, &op.bucket, &metas_pattern, deliver, to_end))?.clone())
 }
 
 /// Returns whether a watch wants this message.

@@ -11,7 +11,7 @@ use crate::kernel::Time;
 use crate::nats::api::PubAck;
 
 use super::object::{
-    any_meta, if_found, info_of, meta, meta_message, ordered, purge, purge_quietly, stream_of,
+    any_meta, if_found, info_of, meta, meta_message, ordered, purge, purge_quietly,
 };
 use super::{Script, StepResult, Stop};
 
@@ -132,9 +132,8 @@ pub(super) fn get(op: &Op, script: &mut Script<'_>) -> StepResult<ObjectResult> 
         return Ok(ObjectResult::Downloaded(Download { info, at, chunks: Vec::new() }.into()));
     }
     let subject = name::chunks(&target_op.bucket, &info.nuid);
-    let stream = stream_of(&target_op, script, &subject)?;
     let to_end = true;
-    let messages = script.read(ordered(op, stream, &subject, Deliver::All, to_end))?;
+    let messages = script.read(ordered(op, &target_op.bucket, &subject, Deliver::All, to_end))?;
     let chunks: Vec<Bytes> = messages.iter().map(|message| message.payload.clone()).collect();
     let found = script.hasher.clone().finish();
     match &info.digest {

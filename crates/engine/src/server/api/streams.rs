@@ -78,13 +78,22 @@ impl Call<'_> {
         self.cluster.assignments.check_subjects(&config)?;
         let Placement { peers, group, preferred } =
             self.cluster.place(self.now, rng, &config, self.requester.server)?;
-        let config = Arc::new(config);
+        let config = self.as_assigned(config);
         let created = self.cluster.clock_time(self.now);
         let consumers = Arc::default();
         let assignment = Assignment { config, created, peers, group, desired: None, consumers };
         let requester = self.requester.clone();
         let command = MetaCommand::Create { assignment, preferred, requester };
         Ok(ApiAction::Effects(vec![Effect::ProposeMeta(command)]))
+    }
+
+    /// Returns a configuration as the meta group keeps it. In a cluster, a mirror loses its duplicate window
+    /// (`fixCfgMirrorWithDedupWindow`).
+    fn as_assigned(&self, mut config: StreamConfig) -> Arc<StreamConfig> {
+        if config.mirror.is_some() && self.cluster.config.is_clustered() {
+            config.duplicate_window = 0;
+        }
+        Arc::new(config)
     }
 
     /// Answers a request to create a stream that exists with the same configuration.
@@ -146,7 +155,7 @@ impl Call<'_> {
         cluster.assignments.check_subjects(&config)?;
         let moved =
             cluster.move_of_stream(self.now, rng, existing, &config, self.requester.server)?;
-        let config = Arc::new(config);
+        let config = self.as_assigned(config);
         let requester = self.requester.clone();
         Ok(vec![Effect::ProposeMeta(MetaCommand::Update { config, moved, requester })])
     }
