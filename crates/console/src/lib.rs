@@ -14,7 +14,7 @@
 //! Lines that begin with `fault`, `link`, `app`, `region` or `topology` are this console's own: they do what
 //! can also be clicked on the page ([`WorldChange`]), or show the topology.
 //!
-//! Facts about the real CLI are those of natscli 0.4 for commands and flags (`commands/natscli.txt`), and
+//! Facts about the real CLI are those of natscli 0.5 for commands and flags (`commands/natscli.txt`), and
 //! of natscli 0.3 for the layout of its output.
 
 mod change;
@@ -37,6 +37,7 @@ mod meta_leader;
 mod move_app;
 mod new_app;
 mod parse;
+mod portable;
 mod question;
 mod random_values;
 mod regions;
@@ -72,6 +73,7 @@ pub use line::{Line, LineKind, abridged};
 pub use move_app::MoveApp;
 pub use new_app::{example_subject, new_app};
 pub use parse::{Parsed, parse};
+pub use portable::{for_copying, in_real_spelling};
 pub use question::Question;
 pub use regions::{console_for, is_running, replicas_for, shares_jetstream};
 pub use runnable::{TextPart, split_commands};

@@ -159,7 +159,7 @@ pub const ACTIONS: &[MenuAction] = &[
         AppliesTo::Stream,
         "Create consumer",
         "consumer add {stream} ?{new:workers} --filter=? --wait=?30s --max-deliver=? --max-pending=? --ack=? \
-         --deliver=? --defaults",
+         --deliver=? --pull --defaults",
     ),
     MIRROR_STREAM,
     USE_AS_SOURCE,

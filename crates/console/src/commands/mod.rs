@@ -1,11 +1,12 @@
 //! The table of commands: names, arguments, flags, helps, as data.
 //!
 //! Parsing, usage errors, help, completion and "did you mean" all read this table, so either all of them know
-//! a command or none does. Names, short names and flags are those of the `nats` CLI (natscli 0.4): a shell
+//! a command or none does. Names, short names and flags are those of the `nats` CLI (natscli 0.5): a shell
 //! script written for it works here, or gets an error that names what is not simulated.
 
 mod account;
 mod app;
+mod backup;
 pub(crate) mod consumer;
 mod context;
 mod core;
@@ -13,7 +14,7 @@ mod fault;
 mod kv;
 mod not_simulated;
 mod object;
-pub(crate) mod real;
+pub mod real;
 mod region;
 mod server;
 mod stream;
@@ -157,7 +158,7 @@ pub static NATS: Command = Command::new("nats", "The NATS command line")
         "You can leave out the word 'nats'. To let another client run a command, type",
         "'checkout> nats pub …' or add '--as checkout'. 'cli-eu-west> nats …' runs it through a",
         "connection in the region eu-west. There is no authentication: --user, --creds and the like",
-        "are accepted and ignored. Commands and flags are those of natscli 0.4.",
+        "are accepted and ignored. Commands and flags are those of natscli 0.5.",
     ])
     .flag_groups(&[GLOBAL])
     .subs(&[
@@ -170,6 +171,7 @@ pub static NATS: Command = Command::new("nats", "The NATS command line")
         consumer::CONSUMER,
         kv::KV,
         object::OBJECT,
+        backup::BACKUP,
         server::SERVER,
         account::ACCOUNT,
         account::RTT,
@@ -339,7 +341,7 @@ impl Flag {
     }
 
     /// Returns whether it takes no value.
-    pub(crate) const fn is_switch(&self) -> bool {
+    pub const fn is_switch(&self) -> bool {
         matches!(self.kind, ArgumentKind::Switch | ArgumentKind::Negatable)
     }
 }

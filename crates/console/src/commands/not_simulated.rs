@@ -2,7 +2,8 @@
 
 use super::real;
 
-const ONE_BY_ONE: &str = "use 'nats stream backup' and 'nats stream restore', one stream at a time";
+const ONE_BY_ONE: &str =
+    "use 'nats backup stream' and 'nats backup restore stream' for each stream";
 const STEP_DOWN: &str = "move one leader at a time with 'step-down --preferred SERVER'";
 const SEE_RESULTS: &str = "the Results tab has charts of the run";
 const NO_SYSTEM: &str = "there is no system account here; see 'nats help server'";
@@ -31,6 +32,8 @@ pub(super) const NOT_SIMULATED: &[(&str, &[(&str, &str)])] = &[
             ("tls", "there is no TLS here"),
         ],
     ),
+    ("backup", &[("account", ONE_BY_ONE)]),
+    ("backup restore", &[("account", ONE_BY_ONE)]),
     (
         "server",
         &[
@@ -80,7 +83,7 @@ pub(crate) fn instead_of_flag(name: &str) -> &'static str {
         "interactive" => "give the changes as flags",
         "translate" => "there are no other programs to run here",
         "output" => "create it, then save its settings: add '--json > FILE' to 'info'",
-        "version" => "this console follows natscli 0.4",
+        "version" => "this console follows natscli 0.5",
         "atomic" | "send-on" => "publish one message at a time",
         _ if name.starts_with("schedule-") => {
             "set the headers Nats-Schedule and Nats-Schedule-Target with -H"

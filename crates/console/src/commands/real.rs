@@ -1,5 +1,7 @@
 //! The names of all commands and flags of the real CLI, so that the console never calls one of them unknown.
 
+use super::Flag;
+
 /// A command of the real CLI: a line of `natscli.txt`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RealCommand {
@@ -57,6 +59,22 @@ pub(crate) fn command(path: &[&str]) -> Option<RealCommand> {
 /// Returns the flags that the real CLI allows after a path: those of the command and of its groups.
 pub(crate) fn flags(path: &[&str]) -> impl Iterator<Item = RealFlag> + use<> {
     commands_along(path).into_iter().rev().flat_map(RealCommand::flags)
+}
+
+/// Returns whether the real CLI has the command with this path.
+pub fn has_command(path: &[&str]) -> bool {
+    command(path).is_some()
+}
+
+/// Returns whether a flag of this console means the same after this path in the real CLI.
+pub fn has_flag(path: &[&str], flag: &Flag) -> bool {
+    match (path, flag.name) {
+        // The real one is a credential.
+        (["object", "put"], "seed") => false,
+        // The real CLI has these flags, but always refuses them.
+        (["stream", "edit" | "copy"], "mirror" | "source") => false,
+        _ => flags(path).any(|real| real.is_called(flag.name)),
+    }
 }
 
 impl RealCommand {

@@ -4,7 +4,7 @@ use crate::handlers::{
     cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
 
-use super::{Arg, ArgumentKind, Command, FORCE, Flag, JSON, NO_SELECT, Verb};
+use super::{Arg, ArgumentKind, Command, FORCE, Flag, JSON, NO_SELECT, Verb, backup};
 
 pub(super) const STREAM: Command = Command::new("stream", "Work with streams")
     .aliases(&["str", "st", "ms", "s"])
@@ -172,8 +172,8 @@ const ADD: Command = Command::new("add", "Create a stream")
 
 const EDIT: Command = Command::new("edit", "Change a stream's configuration")
     .more(&[
-        "--source replaces all sources. The real CLI has no --no-source: there, remove them from the",
-        "configuration with --interactive or --config. The request to the server is the same.",
+        "--source replaces all sources. The real CLI refuses --source and --mirror here, and has no",
+        "--no-source: there, use --interactive or --config. The request to the server is the same.",
     ])
     .aliases(&["update"])
     .handler(stream_change::edit)
@@ -360,47 +360,23 @@ const GAPS: Command = Command::new("gaps", "List the gaps left by removed messag
         Flag::new("json", ArgumentKind::Switch, "Print JSON"),
     ]]);
 
-const PROGRESS: Flag =
+pub(super) const PROGRESS: Flag =
     Flag::new("progress", ArgumentKind::Negatable, "Ignored: you can watch the chunks");
 
-const BACKUP: Command = Command::new("backup", "Back up a stream over the network")
-    .more(&[
-        "There is no disk here. The client keeps the backup in memory, under the name of the",
-        "directory, and can restore it.",
-    ])
-    .aliases(&["snapshot"])
-    .handler(stream_backup::backup)
-    .args(&[
-        Arg { required: true, ..NAME },
-        Arg::required("target", ArgumentKind::Text, "The directory for the backup"),
-    ])
-    .flag_groups(&[&[
-        PROGRESS,
-        Flag::new("check", ArgumentKind::Switch, "Ignored: the server always checks the data"),
-        Flag::new("consumers", ArgumentKind::Negatable, "Include its consumers").default("true"),
-        Flag::new("chunk-size", ArgumentKind::Bytes, "The size of each chunk"),
-        Flag::new(
-            "window-size",
-            ArgumentKind::Bytes,
-            "How much data the server sends before it waits for an ack",
-        ),
-    ]]);
+const BACKUP: Command = Command {
+    name: "backup",
+    aliases: &["snapshot"],
+    help: "Deprecated: use 'nats backup stream'",
+    handler: Some(stream_backup::deprecated_backup),
+    ..backup::STREAM
+};
 
-const RESTORE: Command =
-    Command::new("restore", "Restore a stream from a backup that this client made")
-        .verb(Verb::StreamRestore)
-        .handler(stream_backup::restore)
-        .args(&[Arg::required(
-            "file",
-            ArgumentKind::Text,
-            "The directory that contains the backup",
-        )])
-        .flag_groups(&[&[
-            PROGRESS,
-            Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
-            Flag::new("tag", ArgumentKind::Text, "Place it on servers with this tag").many(),
-            Flag::new("replicas", ArgumentKind::Number, "The number of replicas"),
-        ]]);
+const RESTORE: Command = Command {
+    name: "restore",
+    help: "Deprecated: use 'nats backup restore stream'",
+    handler: Some(stream_backup::deprecated_restore),
+    ..backup::RESTORE_STREAM
+};
 
 const SEAL: Command = Command::new("seal", "Make a stream read-only, forever")
     .handler(stream_change::seal)

@@ -81,7 +81,7 @@ fn origin<'a>(part: impl Fn(&str) -> &'a str) -> String {
     }
     let mut settings = json!({ "name": name });
     if !domain.is_empty() {
-        settings["domain"] = domain.into();
+        settings["external"] = json!({ "api": format!("$JS.{domain}.API") });
     }
     // The server takes a filter or transforms, not both. A transform has its own filter.
     if !transform.is_empty() {

@@ -113,7 +113,8 @@ fn the_fields_of_parts_are_written_as_one_value() {
     assert_eq!(form.line(), "nats stream add COPY --mirror ORDERS");
     form.fields[2].value = "hub".to_owned();
     form.fields[3].value = "orders.eu.>".to_owned();
-    let text = r#"{"domain":"hub","filter_subject":"orders.eu.>","name":"ORDERS"}"#;
+    let text =
+        r#"{"external":{"api":"$JS.hub.API"},"filter_subject":"orders.eu.>","name":"ORDERS"}"#;
     assert_eq!(parsed(&form.line()).text("mirror"), Some(text));
     form.fields[4].value = "eu.>".to_owned();
     let text = parsed(&form.line()).text("mirror").map(str::to_owned).unwrap_or_default();

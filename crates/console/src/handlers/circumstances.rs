@@ -23,9 +23,9 @@ pub(crate) struct Circumstances {
     pub(crate) server: Option<ConnectedServer>,
     /// For `answer`: the message to answer, if there is one.
     pub(crate) unanswered: Option<Unanswered>,
-    /// For `stream restore`: the names of all backups of the client.
+    /// For `backup restore stream`: the names of all backups of the client.
     pub(crate) backups: Vec<String>,
-    /// For `stream restore`: the name of the stream in the backup that the line names, if that exists.
+    /// For `backup restore stream`: the name of the stream in the backup that the line names, if that exists.
     pub(crate) stream_in_backup: Option<String>,
     /// For `server cluster step-down`: the leader that was asked to step down.
     pub(crate) old_meta_leader: Option<MetaLeader>,

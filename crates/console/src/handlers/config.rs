@@ -20,7 +20,7 @@ const INCOMPLETE_TRANSFORM: &str =
 /// Returns the configuration that `nats stream add --defaults` starts from.
 pub(super) fn defaults(name: &str, invocation: &Invocation) -> StreamConfig {
     let max_age = invocation.span("max-age").unwrap_or(Span::ZERO);
-    let duplicate_window = Span::secs(120);
+    let duplicate_window = Span::secs(if invocation.has_flag("mirror") { 0 } else { 120 });
     let duplicate_window =
         if max_age > Span::ZERO { duplicate_window.min(max_age) } else { duplicate_window };
     StreamConfig {

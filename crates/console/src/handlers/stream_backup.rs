@@ -1,4 +1,4 @@
-//! `nats stream backup` and `restore`.
+//! `nats backup stream` and `nats backup restore stream`, also under their older names.
 
 use serde_json::{Map, Value, json};
 use windtunnel_engine::client::Call;
@@ -13,6 +13,33 @@ use crate::echo::LineBuilder;
 use crate::format::{ibytes, quoted};
 
 /// `nats stream backup`
+pub(crate) fn deprecated_backup(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+) -> HandlerResult {
+    warn_of_old_name(run, "nats stream backup", "nats backup stream");
+    backup(run, invocation)
+}
+
+/// `nats stream restore`
+pub(crate) fn deprecated_restore(
+    run: &mut HandlerRun<'_>,
+    invocation: &Invocation,
+) -> HandlerResult {
+    warn_of_old_name(run, "nats stream restore", "nats backup restore stream");
+    restore(run, invocation)
+}
+
+fn warn_of_old_name(run: &mut HandlerRun<'_>, old: &str, new: &str) {
+    run.print(format!(
+        "WARNING: {} is deprecated and will be removed in a future release, use {} instead",
+        quoted(old),
+        quoted(new)
+    ));
+    run.print("");
+}
+
+/// `nats backup stream`
 pub(crate) fn backup(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let stream = pick(run, invocation, "could not load Stream")?;
     let name = &stream.config.name;
@@ -47,19 +74,19 @@ pub(crate) fn backup(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Handl
         go_duration(took),
         ibytes(unpacked as u64)
     ));
-    let line = LineBuilder::new("nats stream restore").arg(directory).build();
+    let line = LineBuilder::new("nats backup restore stream").arg(directory).build();
     run.hint(format!("To restore it: `{line}`"));
     Ok(())
 }
 
-/// `nats stream restore`
+/// `nats backup restore stream`
 pub(crate) fn restore(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let directory = invocation.word(0);
     let Some(name) = &invocation.circumstances.stream_in_backup else {
         let stop = run.fail(format!("path '{directory}' does not exist"));
         let backups = &invocation.circumstances.backups;
         if backups.is_empty() {
-            run.hint("This client has no backups. To create one: nats stream backup ORDERS DIR");
+            run.hint("This client has no backups. To create one: nats backup stream ORDERS DIR");
         } else {
             run.hint(format!("This client has these backups: {}.", backups.join(", ")));
         }

@@ -32,13 +32,13 @@ pub(crate) fn ls(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerRe
         run.print_json_or(&names, names.clone());
         return Ok(());
     }
-    let streams = all_streams(run, subject)?;
+    let (streams, missing) = list_streams(run, subject)?;
     if invocation.is_on("json") {
         let names: Vec<&str> = streams.iter().map(|s| s.config.name.as_str()).collect();
         run.print_all(pretty_json(&names));
         return Ok(());
     }
-    if streams.is_empty() {
+    if streams.is_empty() && missing.is_empty() {
         run.print("No Streams defined");
         return Ok(());
     }
@@ -48,6 +48,10 @@ pub(crate) fn ls(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerRe
     };
     let lines = table(title, &streams, run.now());
     run.print_all(lines);
+    if !missing.is_empty() {
+        run.print("");
+        run.print(inaccessible(&missing));
+    }
     Ok(())
 }
 
@@ -193,12 +197,29 @@ pub(crate) fn subjects(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Han
     Ok(())
 }
 
-/// Returns the info of all streams, smallest first, requested page by page. Names the streams whose
-/// leaders do not answer.
+/// Returns the info of all streams, smallest first. A hint names the streams whose servers do not answer.
 pub(super) fn all_streams(
     run: &mut HandlerRun<'_>,
     subject: &str,
 ) -> HandlerResult<Vec<StreamInfo>> {
+    let (streams, missing) = list_streams(run, subject)?;
+    if !missing.is_empty() {
+        run.hint(inaccessible(&missing));
+    }
+    Ok(streams)
+}
+
+/// Returns the line for streams whose servers do not answer. The CLI has a table with this title.
+fn inaccessible(names: &[String]) -> String {
+    format!("Inaccessible Streams: {}", names.join(", "))
+}
+
+/// Requests the streams page by page. Returns their infos, smallest first, and the names of those whose
+/// servers do not answer.
+fn list_streams(
+    run: &mut HandlerRun<'_>,
+    subject: &str,
+) -> HandlerResult<(Vec<StreamInfo>, Vec<String>)> {
     let mut streams: Vec<StreamInfo> = Vec::new();
     let mut missing: Vec<String> = Vec::new();
     loop {
@@ -212,11 +233,9 @@ pub(super) fn all_streams(
             break;
         }
     }
-    if !missing.is_empty() {
-        run.hint(format!("Inaccessible Streams: {}", missing.join(", ")));
-    }
+    missing.sort();
     streams.sort_by(|a, b| (a.state.bytes, &a.config.name).cmp(&(b.state.bytes, &b.config.name)));
-    Ok(streams)
+    Ok((streams, missing))
 }
 
 /// Returns the members of a group: the leader with a star, those that lag or are offline with an exclamation

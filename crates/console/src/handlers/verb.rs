@@ -11,7 +11,7 @@ pub enum Verb {
     Publish,
     /// `nats request`
     Request,
-    /// `nats stream restore`
+    /// `nats backup restore stream`
     StreamRestore,
     /// `nats stream info`
     StreamInfo,

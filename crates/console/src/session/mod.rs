@@ -37,6 +37,7 @@ use super::facts::WorldNames;
 use super::handlers::{Invocation, Verb};
 use super::line::Line;
 use super::parse::{Parsed, parse};
+use super::portable::in_real_spelling;
 use super::usage::{UsageError, help};
 use super::{meta_leader, random_values, regions, reports, servers, topology, world_facts};
 
@@ -175,6 +176,10 @@ impl Session {
         world: &World,
     ) -> Result<Submission, UsageError> {
         let mut notes = self.contexts.apply_to(&mut invocation, &self.client, world);
+        let real_line = in_real_spelling(line);
+        if real_line != line {
+            notes.push(format!("The real CLI needs this spelling: `{real_line}`"));
+        }
         if let Some(earlier) = &self.earlier {
             notes.retain(|note| earlier.lines.iter().all(|line| line.text != *note));
         }

@@ -15,7 +15,7 @@ const SETUP: &[&str] = &[
     "nats consumer add B c --pull --ack explicit --wait 1h --defaults",
     "nats consumer next B c",
     "nats consumer next B c --no-ack",
-    "nats stream backup B /backups/b",
+    "nats backup stream B /backups/b",
 ];
 
 /// The number of lines of [`SETUP`] up to the one that adds the consumer.
@@ -24,11 +24,11 @@ const LINES_UP_TO_CONSUMER: usize = 6;
 #[test]
 fn a_stream_that_is_lost_comes_back_with_its_consumers() {
     let mut console = TestConsole::after(SETUP);
-    let (text, _) = console.enter("nats stream restore /backups/b");
+    let (text, _) = console.enter("nats backup restore stream /backups/b");
     assert_eq!(text, "nats: error: Stream \"B\" already exist");
     let (before, _) = console.enter("nats stream view B");
     console.enter("nats stream rm B -f");
-    let text = console.assert_done("nats stream restore /backups/b");
+    let text = console.assert_done("nats backup restore stream /backups/b");
     assert!(
         text.starts_with("Starting restore of Stream \"B\" from file \"/backups/b\"\n"),
         "{text}"
@@ -62,7 +62,7 @@ fn a_stream_that_is_lost_comes_back_with_its_consumers() {
 fn a_restored_stream_can_have_another_number_of_replicas() {
     let mut console = TestConsole::after(SETUP);
     console.enter("nats stream rm B -f");
-    let text = console.assert_done("nats stream restore /backups/b --replicas 1");
+    let text = console.assert_done("nats backup restore stream /backups/b --replicas 1");
     assert!(text.contains("Replicas: 1") && text.contains("Messages: 5"), "{text}");
     assert!(console.enter("nats consumer next B c").0.contains("m2"));
 }
@@ -82,10 +82,10 @@ fn a_backup_includes_consumers_on_other_servers_than_the_leader() {
         5 - hosted.consumers.len()
     };
     assert!(consumers_elsewhere(&console.world) > 0, "all consumers live where the stream is led");
-    console.assert_done("nats stream backup B b");
+    console.assert_done("nats backup stream B b");
     let before = console.enter("nats consumer ls B -n").0;
     console.enter("nats stream rm B -f");
-    console.enter("nats stream restore b");
+    console.enter("nats backup restore stream b");
     assert_eq!(console.enter("nats consumer ls B -n").0, before);
     for n in 1..=4 {
         assert!(console.enter(&format!("nats consumer next B one-{n}")).0.contains("m2"));
@@ -96,7 +96,7 @@ fn a_backup_includes_consumers_on_other_servers_than_the_leader() {
 #[track_caller]
 fn assert_message_comes_back(console: &mut TestConsole) {
     console.assert_done("nats stream rm Q -f");
-    console.assert_done("nats stream restore q");
+    console.assert_done("nats backup restore stream q");
     console.wait(Span::secs(5));
     console.assert_output("nats stream get Q 1", &["the task"]);
     console.assert_done("nats stream cluster step-down Q");
@@ -113,7 +113,7 @@ fn a_restored_work_queue_keeps_a_task_that_has_reached_max_deliver() {
         "nats consumer next Q c --no-ack",
     ]);
     console.wait(Span::secs(3));
-    console.assert_done("nats stream backup Q q");
+    console.assert_done("nats backup stream Q q");
     assert_message_comes_back(&mut console);
 }
 
@@ -123,7 +123,7 @@ fn an_interest_stream_that_is_restored_without_its_consumers_keeps_its_messages(
         "nats stream add Q --subjects q --retention interest --replicas 3 --defaults",
         "nats consumer add Q c --pull --ack explicit --defaults",
         "nats pub q 'the task' -J",
-        "nats stream backup Q q --no-consumers",
+        "nats backup stream Q q --no-consumers",
     ]);
     assert_message_comes_back(&mut console);
     // A new consumer releases it as usual.
@@ -136,15 +136,15 @@ fn an_interest_stream_that_is_restored_without_its_consumers_keeps_its_messages(
 #[test]
 fn an_impossible_restore_prints_an_error() {
     let mut console = TestConsole::after(SETUP);
-    let (text, _) = console.enter("nats stream restore nowhere");
+    let (text, _) = console.enter("nats backup restore stream nowhere");
     let why =
         "nats: error: path 'nowhere' does not exist\nThis client has these backups: /backups/b.";
     assert_eq!(text, why);
-    let (text, _) = console.enter("nats stream backup NONE x");
+    let (text, _) = console.enter("nats backup stream NONE x");
     assert!(text.starts_with("nats: error: could not pick a Stream"), "{text}");
     console.enter("nats stream rm B -f");
     console.enter("nats stream add OTHER --subjects b.x --defaults");
-    let (text, _) = console.enter("nats stream restore /backups/b");
+    let (text, _) = console.enter("nats backup restore stream /backups/b");
     let why = "nats: error: restore failed: restore failed: error adding stream: subjects overlap \
                with an existing stream (10065) (10062)";
     assert!(text.ends_with(why), "{text}");
@@ -155,7 +155,7 @@ fn a_restored_world_is_the_same_when_it_is_played_again() {
     let play = || {
         let mut console = TestConsole::after(SETUP);
         console.enter("nats stream rm B -f");
-        console.enter("nats stream restore /backups/b");
+        console.enter("nats backup restore stream /backups/b");
         console.world.digest()
     };
     assert_eq!(play(), play());

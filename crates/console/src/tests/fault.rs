@@ -307,4 +307,9 @@ fn a_list_has_each_stream_once_and_names_the_one_that_is_offline() {
     for name in ["AAA", "BBB", "CCC"] {
         assert_eq!(output.matches(name).count(), 1, "{output}");
     }
+    let (output, _) = console.enter("nats stream ls --subject BBB");
+    assert!(
+        output.ends_with("Inaccessible Streams: BBB") && !output.contains("No Str"),
+        "{output}"
+    );
 }

@@ -78,11 +78,47 @@ fn what_works_here_has_the_real_aliases_and_short_flags() {
     assert_eq!(wrong, [""; 0]);
 }
 
+/// The `nats` commands and flags that only this console has, besides `--as`. `docs/explore.md` lists them.
+const OWN: &[&str] = &[
+    "stream edit --mirror",
+    "stream edit --source",
+    "stream edit --no-source",
+    "stream copy --mirror",
+    "stream copy --source",
+    "consumer add --json",
+    "consumer edit --json",
+    "consumer copy --json",
+    "object put --text",
+    "object put --size",
+    "object put --seed",
+    "object put --metadata",
+    "object meta",
+    "object rename",
+    "object link",
+];
+
+#[test]
+fn only_the_listed_commands_and_flags_are_our_own() {
+    let mut own = Vec::new();
+    for group in NATS.subs.iter().filter(|group| !group.is_console_only) {
+        for (name, _, flags) in super::runnable_commands(group, group.name, &[]) {
+            let path: Vec<&str> = name.split(' ').collect();
+            if real::has_command(&path) {
+                let flags = flags.iter().filter(|flag| !real::has_flag(&path, flag));
+                own.extend(flags.map(|flag| format!("{name} --{}", flag.name)));
+            } else {
+                own.push(name);
+            }
+        }
+    }
+    assert_eq!(own, OWN);
+}
+
 #[test]
 fn what_is_not_simulated_is_told_apart_from_what_does_not_exist() {
     for (line, expected) in [
         ("nats ctr ls", "'ctr' is not part of this simulation\nPublish with the header"),
-        ("nats account backup x", "simulation\nUse 'nats stream backup' and 'nats stream restore'"),
+        ("nats account backup x", "simulation\nUse 'nats backup stream' and"),
         ("nats bench js pub sync a", "'bench' is not part of this simulation\nTime is virtual"),
         ("nats s cluster balance", "'stream cluster balance' is not part of this simulation\nMove"),
         ("nats c c balance A", "'consumer cluster balance' is not part of this simulation\nMove"),

@@ -284,7 +284,8 @@ fn add_mirror(mirror: &StreamRef, domain: &str) -> String {
             .flag("--mirror-domain", domain)
             .build(),
         _ => {
-            let origin = serde_json::json!({ "name": name, "domain": domain }).to_string();
+            let external = serde_json::json!({ "api": format!("$JS.{domain}.API") });
+            let origin = serde_json::json!({ "name": name, "external": external }).to_string();
             mirror
                 .line("nats stream add")
                 .arg(name)

@@ -17,7 +17,7 @@ struct Rule {
     text: &'static str,
 }
 
-const RULES: [Rule; 6] = [
+const RULES: [Rule; 7] = [
     Rule {
         fields: &["ack_wait"],
         if_set: "backoff",

@@ -69,7 +69,10 @@ const COMMANDS: &[(&str, &str)] = &[
         "nats object put assets a.txt --size 1KiB --description 'an object' -H A:b",
         "nats object put assets a.txt --description 'an object' -H A:b",
     ),
-    ("nats consumer pause ORDERS all 2026-01-05T12:00:00Z --force", "="),
+    (
+        "nats consumer pause ORDERS all '2026-01-05 12:00:00' --force",
+        "nats consumer pause ORDERS all 2026-01-05T12:00:00Z --force",
+    ),
     ("nats consumer resume ORDERS all --force", "="),
     ("nats object seal assets --force", "="),
     ("nats kv add old", "="),

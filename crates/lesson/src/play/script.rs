@@ -177,6 +177,7 @@ impl Script {
         }
         let input = match action {
             ActionKind::Type { line, is_background } => {
+                let line = console::in_real_spelling(&line);
                 let submission = console.submit(&line, world).map_err(|why| why.to_string())?;
                 if is_background {
                     self.background = submission.entry;

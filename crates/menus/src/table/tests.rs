@@ -151,7 +151,7 @@ fn a_line_drawn_from_a_stream_creates_a_mirror_or_a_source() {
     let orders = stream("ORDERS");
     let mirror =
         copy(&world, &orders, &Entity::Cluster(ClusterId(1)), CONSOLE_CLIENT).unwrap().line();
-    let wanted = r#"cli-eu-west> nats stream add ORDERS-COPY --mirror '{"domain":"us-east","name":"ORDERS"}' --replicas 3 --defaults"#;
+    let wanted = r#"cli-eu-west> nats stream add ORDERS-COPY --mirror '{"external":{"api":"$JS.us-east.API"},"name":"ORDERS"}' --replicas 3 --defaults"#;
     assert_eq!(mirror, wanted);
     assert_eq!(run(&mut world, &mirror).0, CommandState::Done);
     run(&mut world, "stream add ALL --subjects all --source FIRST --defaults");
@@ -262,7 +262,11 @@ fn actions_in_another_region_happen_there() {
     let field = source.fields.iter().find(|field| !field.is_fixed).unwrap();
     assert!(field.is_required() && field.options.contains(&"ORDERS".to_owned()));
     assert_eq!(field.value, "us-east/ORDERS");
-    assert!(source.line().contains(r#"{"domain":"us-east","name":"ORDERS"}"#), "{}", source.line());
+    assert!(
+        source.line().contains(r#"{"external":{"api":"$JS.us-east.API"},"name":"ORDERS"}"#),
+        "{}",
+        source.line()
+    );
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The actions of a lesson, in words for its reader.
 
 use windtunnel_captions::input_sentence;
-use windtunnel_console::{Parsed, WorldChange, parse};
+use windtunnel_console::{Parsed, WorldChange, for_copying, parse};
 use windtunnel_engine::world::{Fault, Input, Role, World};
 use windtunnel_lesson::model::{ActionKind, LessonAction};
 use windtunnel_lesson::{Part, Playthrough};
@@ -15,8 +15,9 @@ pub(super) fn describe_scripted(action: &LessonAction) -> Option<ActionText> {
 /// Describes an action to the reader; none for those they need not see.
 pub(super) fn describe(action: &LessonAction) -> Option<ActionText> {
     Some(match &action.kind {
-        ActionKind::Type { line, is_background: true } => ActionText::Typed(format!("{line} &")),
-        ActionKind::Type { line, .. } => ActionText::Typed(line.clone()),
+        ActionKind::Type { line, is_background } => {
+            ActionText::Typed(for_copying(line) + if *is_background { " &" } else { "" })
+        }
         ActionKind::Input(input) | ActionKind::Change(WorldChange::Input(input)) => {
             input_text(input)
         }

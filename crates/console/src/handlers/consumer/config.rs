@@ -82,6 +82,10 @@ pub(super) fn apply_to_new(
     now: Time,
 ) -> Result<(), String> {
     apply(config, invocation)?;
+    // `edit` sets no such limit.
+    if invocation.has_flag("backoff") && !config.backoff.is_empty() && config.max_deliver == -1 {
+        config.max_deliver = config.backoff.len() as i64 + 1;
+    }
     if invocation.is_on("pull") {
         if invocation.has_flag("target") {
             return Err("a consumer is either a pull consumer or a push consumer with a --target"
@@ -206,10 +210,6 @@ fn apply_backoff(config: &mut ConsumerConfig, invocation: &Invocation) -> Result
     let step = (longest - shortest) / steps;
     let round_to_millis = |nanos: i64| nanos.saturating_add(500_000) / 1_000_000 * 1_000_000;
     config.backoff = (0..steps).map(|n| round_to_millis(shortest + n * step)).collect();
-    // Without a maximum number of deliveries, the server would reject the steps.
-    if config.max_deliver == -1 {
-        config.max_deliver = steps + 1;
-    }
     Ok(())
 }
 
@@ -236,10 +236,10 @@ fn apply_priority_groups(
     Ok(())
 }
 
-/// Reads the end of a pause: a date and time of day, or a duration from now.
+/// Reads the end of a pause: a date and time of day in UTC, but not in RFC 3339, or a duration from now.
 pub(super) fn parse_pause_end(text: &str, now: Time) -> Result<ClientTime, String> {
     let date = text.split_once(' ').map(|(day, time)| format!("{day}T{time}Z"));
-    if let Some(moment) = ClientTime::parse(date.as_deref().unwrap_or(text)) {
+    if let Some(moment) = date.as_deref().and_then(ClientTime::parse) {
         return Ok(moment);
     }
     match parse_duration(text) {

@@ -195,7 +195,7 @@ fn an_invalid_consumer_prints_an_error() {
              sequence such as 17, or a duration such as 1h",
         ),
         (
-            "nats c add ORDERS w --pause soon",
+            "nats c add ORDERS w --pause 2026-01-05T12:00:00Z",
             "could not parse the pause time as either timestamp or duration",
         ),
         (

@@ -100,7 +100,7 @@ fn a_form_asks_for_the_region_and_fits_itself_to_it() {
     let away = player.open_form(&stream_in(EU, "LOGS"), "Mirror", &[]).line();
     assert_contains(
         &away,
-        r#"cli-ap-south> nats stream add LOGS-COPY --mirror '{"domain":"eu-west","name":"LOGS"}'"#,
+        r#"cli-ap-south> nats stream add LOGS-COPY --mirror '{"external":{"api":"$JS.eu-west.API"},"name":"LOGS"}'"#,
     );
 }
 
