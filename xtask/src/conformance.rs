@@ -1,14 +1,15 @@
-//! Comparisons with the real nats-server, by the scripts in `tests/conformance`: recorded cases, and random
-//! histories.
+//! Comparisons with the real nats-server, by the scripts in `tests/conformance`: recorded cases, random
+//! histories, and the site's commands in the real CLI.
 
 use std::ffi::OsStr;
+use std::path::Path;
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
 use crate::requirements::{Requirement, require};
 use crate::tools;
-use crate::util::{TEST_PROFILE, build_binary};
+use crate::util::{TEST_PROFILE, build_binary, files_ending_in, root};
 
 /// Checks the recorded cases against the real server. On a busy machine it is sometimes slower than a case
 /// allows, so it gets three attempts; a wrong recording fails in all of them.
@@ -54,4 +55,34 @@ pub(crate) fn versus(sh: &Shell, args: &[impl AsRef<OsStr>]) -> Result<()> {
     let replay = build_binary(sh, "replay", TEST_PROFILE)?;
     let script = "tests/conformance/versus.py";
     Ok(cmd!(sh, "{python} {script} --nats-server {server} --replay {replay} {args...}").run()?)
+}
+
+/// The folders whose files show `nats` commands.
+const SHOWN_FOLDERS: &[&str] = &[
+    "content/challenges",
+    "content/chapters",
+    "content/figures",
+    "content/lessons",
+    "content/playgrounds",
+    "content/talks",
+    "content/templates",
+    "docs",
+];
+
+/// Runs each combination of command and flags that the site shows in the console and in the real CLI, and
+/// fails if they differ.
+pub(crate) fn real_cli(sh: &Shell) -> Result<()> {
+    let program = build_binary(sh, "cli-cases", TEST_PROFILE)?;
+    // That file makes the calls whose code only the inspector shows.
+    let mut files = vec!["tests/clients/samples.md".into()];
+    for folder in SHOWN_FOLDERS {
+        files.extend(files_ending_in(sh, Path::new(folder), ".md")?);
+    }
+    let cases = root().join("target").join("cli-cases.json");
+    sh.write_file(&cases, cmd!(sh, "{program} {files...}").quiet().read()?)?;
+    let python = tools::python(sh)?;
+    let server = tools::nats_server(sh)?;
+    let nats = tools::nats_cli(sh)?;
+    let script = "tests/conformance/cli.py";
+    Ok(cmd!(sh, "{python} {script} {cases} --nats {nats} --nats-server {server}").run()?)
 }

@@ -197,6 +197,14 @@ const STEPS: &[TestStep] = &[
         run: samples::check,
     },
     TestStep {
+        name: "cli",
+        about: "the commands that the site shows do the same in the real `nats` CLI",
+        suite: Suite::Extended,
+        lane: Lane::Servers,
+        requires: &[Python],
+        run: conformance::real_cli,
+    },
+    TestStep {
         name: BUILD_PAGE,
         about: "Trunk builds the page; with --full, for publishing",
         suite: Suite::Main,
