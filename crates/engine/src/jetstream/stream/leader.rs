@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::nats::api::StreamConfig;
 use crate::nats::{Message, Subject};
 
 use super::atomic_batch::AtomicBatch;
@@ -57,6 +58,16 @@ impl Leader {
             _ => {}
         }
         self.last_proposed_seq = last;
+    }
+
+    /// Drops the open batches of the kinds that a new configuration forbids. There is no advisory for that.
+    pub(crate) fn drop_forbidden_batches(&mut self, config: &StreamConfig) {
+        if !config.allow_atomic {
+            self.batches.clear();
+        }
+        if !config.allow_batched {
+            self.fast.clear();
+        }
     }
 
     /// Notes that a command of a replicated stream was proposed.

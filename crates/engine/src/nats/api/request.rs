@@ -202,7 +202,7 @@ impl PurgeRequest {
 }
 
 impl MsgGetRequest {
-    /// Checks a request of `STREAM.MSG.GET`.
+    /// Checks a request of `STREAM.MSG.GET`, which ignores `multi_last`, `up_to_seq` and `up_to_time`.
     ///
     /// # Errors
     /// 10003 if it has no criterion, or conflicting ones.
@@ -214,10 +214,7 @@ impl MsgGetRequest {
         let has_conflict = (has_last_by_subj && (has_seq || has_next_by_subj || has_start_time))
             || (has_seq && has_start_time)
             || self.batch > 0
-            || self.max_bytes > 0
-            || !self.multi_last.is_empty()
-            || self.up_to_seq > 0
-            || self.up_to_time.is_some();
+            || self.max_bytes > 0;
         if has_conflict || !(has_seq || has_last_by_subj || has_next_by_subj || has_start_time) {
             Err(ApiError::BAD_REQUEST)
         } else {

@@ -81,6 +81,7 @@ impl HostedStream {
         self.stream.forget_old_ids(server_time);
         let removed = self.stream.reconfigure(Arc::clone(config));
         self.stream.forget_old_ids(server_time);
+        self.leader.drop_forbidden_batches(config);
         self.previous_config = Some(before);
         cx.note(Note::StreamUpdated { stream: Arc::clone(&self.name) });
         self.record_evicted(&removed, None, effects);
