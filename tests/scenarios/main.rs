@@ -10,11 +10,13 @@
 
 mod apps;
 mod buckets;
+mod bursts;
 mod cluster;
 mod connections;
 mod consumers;
 mod damaged_disk;
 mod deadlines;
+mod direct_gets;
 mod fuzz;
 mod gateways;
 mod growth;

@@ -14,8 +14,9 @@ use crate::util::{TEST_PROFILE, build_binary, executable, root};
 /// The maximum number of runs of a program on the real server, to get the same output as on the bridge.
 const ATTEMPTS: usize = 3;
 
-/// Runs nats-py on both servers, starts both with all options of the bridge, and lets nats-py and the
-/// engine's own client read each other's data. Then checks who can reach the bridge.
+/// Runs nats-py on both servers, starts both with all options of the bridge, runs the same races on
+/// both, and lets nats-py and the engine's own client read each other's data. Then checks who can reach the
+/// bridge.
 pub(crate) fn python(sh: &Shell) -> Result<()> {
     let servers = servers(sh)?;
     let [_, bridge] = &servers;
@@ -25,6 +26,7 @@ pub(crate) fn python(sh: &Shell) -> Result<()> {
     compare_servers("nats-py", &servers, |program| {
         run_client(python_script(sh, "api_tour.py")?, program)
     })?;
+    python_script(sh, "races.py")?.args(&servers).run()?;
     python_script(sh, "interop.py")?.arg(bridge).run()?;
     python_script(sh, "bridge_access.py")?.arg(bridge).run()?;
     Ok(())

@@ -236,7 +236,7 @@ fn watched(message: &Message) -> Option<Template<'_>> {
 fn call_started(call: &Call) -> Option<Template<'_>> {
     match call {
         Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
-            match KeyChange::from_draft(message) {
+            match KeyChange::from_draft(message).filter(|_| *count == 1) {
                 Some(change) => change.begins(),
                 None => {
                     let what = Word::Some(&message.subject, u64::from(*count));

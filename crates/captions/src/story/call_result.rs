@@ -237,7 +237,7 @@ fn acked<'a>(
             origin
         );
     }
-    if let Call::JsPublish { message, .. } = &*op.call
+    if let Call::JsPublish { message, count: 1, .. } = &*op.call
         && let Some(change) = KeyChange::from_draft(message)
     {
         return changed(cx, op.started, change);

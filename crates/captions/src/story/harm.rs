@@ -7,6 +7,7 @@ use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::Storage;
+use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::{
     Count, Eraser, Harm, HarmCause, Miss, RemovalCause, StreamKey,
 };
@@ -203,6 +204,10 @@ impl Sentence<'_> {
             (RemovalCause::Unwanted | RemovalCause::Unneeded | RemovalCause::Abandoned, _) => {
                 out.text(&format!(" has dropped {} that no one had read,", self.messages()))
             }
+            (_, Some(consumer)) if self.is_watcher(consumer) => {
+                let (what, them) = (self.messages(), self.them());
+                out.text(&format!(" has removed {what} in a burst before a watcher got {them},"))
+            }
             (_, Some(consumer)) => out
                 .text(&format!(" has removed {} that ", self.messages()))
                 .code(consumer)
@@ -212,6 +217,15 @@ impl Sentence<'_> {
             }
         };
         self.reason(out, cause)
+    }
+
+    /// Returns whether a consumer is that of a watch, whose name a client library has made up. Only a burst
+    /// harms one.
+    fn is_watcher(&self, consumer: &Arc<str>) -> bool {
+        let stream = &self.harm.kind.stream;
+        let log = self.world.consumer_log(stream.clone(), consumer);
+        BucketKind::from_stream_name(&stream.name).is_some()
+            && log.is_some_and(|it| !it.config.is_durable())
     }
 
     fn removed_undone(&self, cause: RemovalCause) -> CaptionBuilder {

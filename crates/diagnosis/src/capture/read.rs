@@ -96,11 +96,11 @@ impl Asked<'_> {
         let world = self.world();
         let host = world.server(server)?;
         // A mirror can answer direct gets for its origin.
-        let mut replicas = host.streams().map(|(_, hosted)| &hosted.stream);
-        let local = host.stream(name).map(|hosted| &hosted.stream).or_else(|| {
-            replicas
-                .find(|it| it.config().mirror.as_ref().is_some_and(|mirror| mirror.name == name))
+        let mut replicas = host.streams().map(|(_, hosted)| hosted);
+        let local = host.stream(name).or_else(|| {
+            replicas.find(|it| it.stream.config().mirror.as_ref().is_some_and(|it| it.name == name))
         })?;
+        let local = local.as_read_by(&self.request.message, world.now());
         let newer_in = |view: &StreamView<'_>| {
             let store = view.best()?.stream.store();
             let message = match wanted {

@@ -60,6 +60,7 @@ impl Draft {
             headers,
             payload: payload.into(),
             answered_by: None,
+            program_get: None,
         }
     }
 }

@@ -1,10 +1,12 @@
 //! A connection from outside the simulation: bytes in, bytes out. The conformance tests, and real NATS
 //! clients through the bridge, use it.
 
-use crate::kernel::{ConnId, ProcId};
+use crate::kernel::{ConnId, ProcId, Time};
+use crate::nats::api::PubAck;
 use crate::nats::codec::{ClientParser, ProtocolError};
-use crate::nats::protocol::ServerOp;
-use crate::server::{CLIENT_PORT, Frame};
+use crate::nats::protocol::{ClientOp, ServerOp};
+use crate::nats::{Answerer, Message, ProgramGet};
+use crate::server::{CLIENT_PORT, Frame, SLOW_WRITE_TIME};
 
 use super::Context;
 
@@ -25,6 +27,8 @@ pub struct Wire {
     forgotten: usize,
     /// True if the connection is closed.
     closed: bool,
+    /// The last answer of a stream to a publish, with the time of its arrival.
+    last_ack: Option<(Time, Message)>,
 }
 
 impl Wire {
@@ -41,6 +45,7 @@ impl Wire {
             received: Vec::new(),
             forgotten: 0,
             closed: false,
+            last_ack: None,
         }
     }
 
@@ -96,10 +101,30 @@ impl Wire {
     }
 
     /// Records an operation from the server.
-    pub fn frame(&mut self, frame: Frame) {
+    pub fn frame(&mut self, cx: &mut Context<'_>, frame: Frame) {
         if let Frame::Server(op) = frame {
+            self.remember_ack(cx.now(), &op);
             self.received.push(op);
         }
+    }
+
+    /// Remembers an operation from the server, if it answers a publish to a stream.
+    pub(super) fn remember_ack(&mut self, now: Time, op: &ServerOp) {
+        if let ServerOp::Msg { message, .. } = op
+            && message.answered_by == Some(Answerer::Stream)
+        {
+            self.last_ack = Some((now, message.clone()));
+        }
+    }
+
+    /// Returns the timing of a message that is sent now, if it is a direct get.
+    fn timing_of_get(&self, now: Time, subject: &str) -> Option<ProgramGet> {
+        let (_, rest) = subject.strip_prefix("$JS.")?.split_once("API.DIRECT.GET.")?;
+        let recent = self.last_ack.as_ref().filter(|(at, _)| now < *at + SLOW_WRITE_TIME);
+        let follows_ack = recent.and_then(|(_, ack)| PubAck::in_answer(ack)).is_some_and(|ack| {
+            ack.error.is_none() && !ack.duplicate && rest.split('.').next() == Some(&*ack.stream)
+        });
+        Some(if follows_ack { ProgramGet::AfterAck } else { ProgramGet::Other })
     }
 
     /// Handles bytes from outside. They are parsed here, not in the server, so protocol errors are also
@@ -117,7 +142,10 @@ impl Wire {
         let mut sent = 0;
         loop {
             match self.parser.read() {
-                Ok(Some(op)) => {
+                Ok(Some(mut op)) => {
+                    if let ClientOp::Pub(message) = &mut op {
+                        message.program_get = self.timing_of_get(cx.now(), &message.subject);
+                    }
                     if let Some(conn) = self.conn {
                         cx.send(conn, Frame::Client(op));
                         sent += 1;

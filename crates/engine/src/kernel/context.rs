@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::core::{ArmedFault, Core, Exit};
+use super::core::{ArmedFault, Core, Exit, QueueEntry};
 use super::net::Packet;
 use super::{
     ConnId, EventId, EventKind, Loss, OneShotFault, Port, ProcId, ProcState, ProcessTypes, Rng,
@@ -42,6 +42,8 @@ pub trait Host<Frame, Timer, Note> {
     /// Returns whether any process has another event at this very moment. Only for use while a process
     /// handles a frame, a connection or a timer, not an input.
     fn has_more_events_now(&self) -> bool;
+    /// Returns whether a frame that satisfies `predicate` has yet to reach this process at this very moment.
+    fn is_frame_due(&self, predicate: &dyn Fn(&Frame) -> bool) -> bool;
     /// Returns the process's own random generator.
     fn rng(&mut self) -> &mut Rng;
     /// Returns the event that causes what happens now.
@@ -147,6 +149,18 @@ where
 
     fn has_more_events_now(&self) -> bool {
         self.core.queue.peek().is_some_and(|(at, _)| at <= self.core.now)
+    }
+
+    fn is_frame_due(&self, predicate: &dyn Fn(&P::Frame) -> bool) -> bool {
+        let Core { queue, net, now, .. } = &*self.core;
+        let is_match = |entry: &QueueEntry<P>| {
+            let QueueEntry::Packet { conn, from, packet: Packet::Frame { frame, .. } } = entry
+            else {
+                return false;
+            };
+            net.conns.get(conn).is_some_and(|conn| conn.peer(*from) == self.me) && predicate(frame)
+        };
+        queue.peek().is_some_and(|(at, _)| at <= *now) && queue.due(*now).any(is_match)
     }
 
     fn rng(&mut self) -> &mut Rng {

@@ -84,6 +84,12 @@ impl<T> Queue<T> {
         self.heap.iter().filter_map(|Reverse(entry)| self.items.get(entry.index)?.as_ref())
     }
 
+    /// Returns the items that are due by a time, in no particular order.
+    pub(super) fn due(&self, at: Time) -> impl Iterator<Item = &T> {
+        let due = self.heap.iter().filter(move |Reverse(entry)| entry.at <= at);
+        due.filter_map(|Reverse(entry)| self.items.get(entry.index)?.as_ref())
+    }
+
     /// Returns all items with their times, in order.
     pub(super) fn sorted(&self) -> Vec<(Time, &T)> {
         let mut entries: Vec<_> = self.heap.iter().map(|Reverse(entry)| *entry).collect();

@@ -20,6 +20,18 @@ pub struct Message {
     /// The sender, if the message is an answer of a server. It is not on the wire: only the simulation knows
     /// it, since an application can send the same bytes.
     pub answered_by: Option<Answerer>,
+    /// Set for the direct get of a program, which can overtake a follower's write. It is not on the wire
+    /// either. A console command takes no virtual time to start, but a real one takes longer than that write.
+    pub program_get: Option<ProgramGet>,
+}
+
+/// The timing of a program's direct get.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ProgramGet {
+    /// It was sent right after an ack of the same stream had arrived.
+    AfterAck,
+    /// It was sent at any other time.
+    Other,
 }
 
 /// The part of a server that has sent an answer.
@@ -42,6 +54,7 @@ impl Message {
             headers: None,
             payload: payload.into(),
             answered_by: None,
+            program_get: None,
         }
     }
 

@@ -24,5 +24,5 @@ pub use headers::{
 };
 pub(crate) use id::nuid;
 pub use id::{hash_base62, hash8};
-pub use message::{Answerer, Message};
+pub use message::{Answerer, Message, ProgramGet};
 pub use subject::Subject;

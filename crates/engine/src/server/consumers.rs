@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::jetstream::consumer::{Consumer, ConsumerContext, Output};
+use crate::jetstream::consumer::{Consumer, ConsumerContext, Output, StoreEvent};
 use crate::kernel::Span;
 use crate::nats::api::response::Response;
 use crate::nats::api::{ConsumerAdvisory, ConsumerResetResponse};
@@ -40,7 +40,7 @@ impl Server {
         self.execute_consumer_outputs(cx, id, outputs);
         cx.because(before);
         if let Some(local) = self.streams.consumer(id) {
-            local.hosted.end_tick();
+            local.hosted.end_tick(cx.now());
         }
     }
 
@@ -55,6 +55,19 @@ impl Server {
         let led: Vec<ConsumerId> = hosted.led_consumers().map(HostedConsumer::id).collect();
         for id in led {
             self.call_consumer(cx, &id, &mut call);
+        }
+    }
+
+    /// Lets the consumers that have waited for the end of a stream's burst deliver.
+    pub(super) fn end_burst(&mut self, cx: &mut Context<'_>, name: &Arc<str>) {
+        let Some(stream) = self.streams.get_mut(name) else { return };
+        stream.burst.end(cx);
+        self.with_consumers_led(cx, name, |consumer, cx| {
+            consumer.store_changed(cx, &StoreEvent::BurstEnd)
+        });
+        let Some(stream) = self.streams.get_mut(name) else { return };
+        for hosted in stream.consumers.values_mut() {
+            hosted.forget_burst(cx.now());
         }
     }
 

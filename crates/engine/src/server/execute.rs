@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use crate::jetstream::consumer::StoreEvent;
 use crate::jetstream::stream::StreamCommand;
 
 use super::answer::ApiAnswer;
 use super::cluster::Cluster;
 use super::front::Front;
 use super::hosted::{
-    ConsumerId, Effect, Effects, LedStream, LocalConsumer, ReplicaRemoval, ServerParts,
+    ConsumerId, Effect, Effects, LedStream, LocalConsumer, PlaceInBurst, ReplicaRemoval,
+    ServerParts,
 };
 use super::meta::Requester;
 use super::raft_member::GroupEntry;
@@ -208,6 +210,12 @@ impl Server {
         let before = cx.cause();
         let Some(stream) = self.streams.get_mut(name) else { return };
         let mut effects = Effects::with_capacity(4);
+        let later = &self.deliveries.later;
+        let place = stream.place_in_burst(cx, &self.cluster.router, later, command, index);
+        if place != PlaceInBurst::None {
+            effects.push(Effect::NotifyConsumers(Arc::clone(name), StoreEvent::Burst));
+        }
+        stream.begin_write(cx, command, index);
         stream.apply(command, index, self.cluster.domain(), &mut effects);
         // An armed crash happens between storing and acknowledging. This is the place only without a group
         // (index 0); a replicated stream has appended the message when it sends it to its followers.
@@ -222,6 +230,9 @@ impl Server {
             return self.execute(cx, notes.collect());
         }
         self.execute(cx, effects);
+        if place == PlaceInBurst::Last {
+            self.end_burst(cx, name);
+        }
         let trace = self.cluster.router.traces.applied(name, index);
         if let Some(trace) = trace
             && self.streams.led(name).is_some()

@@ -338,8 +338,8 @@ impl Server {
                 self.deliver_to_stream(cx, target, message)
             }
             RouteTarget::Direct(name) => {
-                self.with_stream(cx, name, |stream, _, cluster, effects| {
-                    stream.direct_get(message, cluster.domain(), effects);
+                self.with_stream(cx, name, |stream, cx, cluster, effects| {
+                    stream.direct_get(cx.now(), message, cluster.domain(), effects);
                 })
             }
             RouteTarget::Consumer(stream, consumer) => {

@@ -54,6 +54,7 @@ use router::RouteTarget;
 pub use config::{GatewayRemote, LeafRemote, ServerConfig};
 pub use frame::{Account, Frame, GatewayOp, LeafInfo, LeafOp, RaftFrame, Relayed, RouteOp};
 pub(crate) use frame::{CLIENT_PORT, GATEWAY_PORT, LEAF_PORT, ROUTE_PORT};
+pub(crate) use hosted::SLOW_WRITE_TIME;
 pub use hosted::{Damage, HostedConsumer, HostedSourcing, HostedStream, Record, Sourcings};
 pub use machine::Condition;
 pub use meta::{
@@ -246,6 +247,7 @@ impl Server {
                 }
             }
             Timer::Move => self.advance_moves(cx),
+            Timer::Burst(name) => self.end_burst(cx, &name),
             Timer::Sweep(name) => self.sweep(cx, &name),
             Timer::Consumer(stream, consumer) => {
                 self.tick_consumer(cx, &ConsumerId { stream, name: consumer })

@@ -39,6 +39,10 @@ impl Host<Frame, Timer, Note> for TestHost {
         false
     }
 
+    fn is_frame_due(&self, _: &dyn Fn(&Frame) -> bool) -> bool {
+        false
+    }
+
     fn rng(&mut self) -> &mut Rng {
         &mut self.rng
     }

@@ -65,6 +65,8 @@ pub enum Timer {
     CloseClient,
     /// The server's turn to restart for its new configuration.
     Restart,
+    /// The end of a stream's burst, if its last message does not end it.
+    Burst(Arc<str>),
 }
 
 /// A deadline with the timer that is set for it.
@@ -107,6 +109,7 @@ impl Fold for Timer {
             | Self::Direct(name)
             | Self::DialGateway(name)
             | Self::Transfer(name)
+            | Self::Burst(name)
             | Self::Sweep(name) => digest.bytes(name.as_bytes()),
             Self::Consumer(stream, consumer) => {
                 digest.bytes(stream.as_bytes());

@@ -213,7 +213,7 @@ impl Process for Node {
             (Self::Wire(wire), stimulus) => match stimulus {
                 Stimulus::Opened { .. } => wire.opened(cx),
                 Stimulus::Closed { .. } => wire.connection_closed(),
-                Stimulus::Frame { frame, .. } => wire.frame(frame),
+                Stimulus::Frame { frame, .. } => wire.frame(cx, frame),
                 Stimulus::Input(NodeInput::Bytes(bytes)) => _ = wire.bytes(cx, &bytes),
                 Stimulus::Input(NodeInput::Read(n)) => {
                     wire.forget(usize::try_from(n).unwrap_or(usize::MAX));

@@ -167,6 +167,7 @@ impl Sockets {
             cx.close(id);
             return self.closed(cx, id, Disconnect::SlowConsumer);
         }
+        socket.wire.remember_ack(cx.now(), &op);
         if let ServerOp::Info(info) = &mut op {
             let server = socket.wire.server();
             if !std::mem::replace(&mut socket.is_greeted, true) {

@@ -123,6 +123,11 @@ pub enum ConsumerEvent {
         /// The subject they go to.
         to: Subject,
     },
+    /// The delivery of a message waits for the end of a burst. Its cause is the current event.
+    StoredInBurst {
+        /// Its sequence.
+        sseq: u64,
+    },
     /// The ack wait of messages ended, and they are to be redelivered.
     AckWaitOver {
         /// Their sequences.

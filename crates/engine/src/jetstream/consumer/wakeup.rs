@@ -4,6 +4,7 @@
 //! The real server's consumers start to deliver only after the server has processed all input that it has
 //! read. So of two pull requests that arrive together, the more urgent one is served first, and two members
 //! of a queue group that subscribe together share the messages from the first one on.
+//! They also wait for the end of a burst of messages.
 
 use crate::kernel::Time;
 
@@ -18,6 +19,8 @@ pub(super) struct Wakeup {
     stored_since: i64,
     /// True while the loop makes the postponed deliveries.
     is_resuming: bool,
+    /// The time at which the stream stores a burst, until that ends.
+    burst: Option<Time>,
 }
 
 impl Wakeup {
@@ -32,7 +35,16 @@ impl Wakeup {
 
     /// Returns whether the loop is to run now, and clears the signal if so.
     pub(super) fn take(&mut self, now: Time) -> bool {
-        self.postponed != Some(now) && std::mem::take(&mut self.is_set)
+        self.postponed != Some(now) && !self.is_in_burst(now) && std::mem::take(&mut self.is_set)
+    }
+
+    /// Keeps the loop from running while the stream stores a burst at this time; `None` ends that.
+    pub(super) fn set_burst(&mut self, burst: Option<Time>) {
+        self.burst = burst;
+    }
+
+    pub(super) fn is_in_burst(&self, now: Time) -> bool {
+        self.burst == Some(now)
     }
 
     /// Keeps the loop from running until the next tick, which is due now.

@@ -43,6 +43,6 @@ impl Stream {
         }
         let headers = Some(Headers::appended(stored.headers.as_ref(), &pairs));
         let payload = if headers_only { Bytes::new() } else { stored.payload.clone() };
-        Some(Message { subject: subject.into(), reply: None, headers, payload, answered_by: None })
+        Some(Message { headers, ..Message::new(subject, payload) })
     }
 }

@@ -27,6 +27,7 @@ fn message() -> impl Strategy<Value = Message> {
             headers: pairs.map(Headers::new),
             payload: Bytes::from(payload),
             answered_by: None,
+            program_get: None,
         },
     )
 }

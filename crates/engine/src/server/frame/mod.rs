@@ -307,6 +307,18 @@ impl Frame {
         }
     }
 
+    /// Returns its message, with the subject whose subscribers are to get it.
+    pub(crate) fn addressed_message(&self) -> Option<(&Subject, &Message)> {
+        let message = self.message()?;
+        let to = match self {
+            Self::Leaf(LeafOp::Message { to, .. })
+            | Self::Gateway(GatewayOp::Message { to, .. })
+            | Self::Route(RouteOp::Message { to, .. }) => to.as_ref(),
+            _ => None,
+        };
+        Some((to.unwrap_or(&message.subject), message))
+    }
+
     /// Returns the subject of the first message that a stream's leader copies to a follower with it.
     pub fn copied_subject(&self) -> Option<&str> {
         let raft::Message::Append { entries, .. } = &self.raft()?.message else { return None };

@@ -42,6 +42,8 @@ pub struct HostedConsumer {
     /// Subjects that get their messages after all other events of this moment, each with the event that
     /// caused it.
     pub(super) postponed: Vec<(Subject, EventId)>,
+    /// The messages of a burst, in order, each with the event that stored it.
+    pub(super) burst: Vec<(u64, EventId)>,
 }
 
 /// The last event of a message that awaits acknowledgement.
@@ -76,6 +78,7 @@ impl HostedConsumer {
             subscribed: Vec::new(),
             last_events: CowMap::default(),
             postponed: Vec::new(),
+            burst: Vec::new(),
         }
     }
 
@@ -150,8 +153,16 @@ impl HostedConsumer {
     }
 
     /// Forgets the causes of postponed deliveries, as all events of this moment are handled.
-    pub(crate) fn end_tick(&mut self) {
+    pub(crate) fn end_tick(&mut self, now: Time) {
         self.postponed.clear();
+        self.forget_burst(now);
+    }
+
+    /// Forgets the causes of a burst's deliveries, unless more of them follow in a tick of this moment.
+    pub(crate) fn forget_burst(&mut self, now: Time) {
+        if self.consumer.next_deadline() != Some(now) {
+            self.burst = Vec::new();
+        }
     }
 
     /// Ends this server's leadership. Returns the subscriptions to end.
@@ -159,6 +170,7 @@ impl HostedConsumer {
         self.leading = false;
         self.consumer.stop_leading();
         self.last_events = CowMap::default();
+        self.burst = Vec::new();
         disarm(cx, &mut self.timer);
         self.resubscribe(Vec::new())
     }

@@ -17,8 +17,10 @@ impl HostedConsumer {
         let seq = delivery.seq;
         let last = self.last_events.get(&seq).copied();
         // In a replicated consumer, the proposal of the delivery already has the cause.
-        if let (Some(last), None) = (last, &self.group) {
-            cx.because(last.event);
+        if self.group.is_none()
+            && let Some(cause) = last.map(|last| last.event).or_else(|| self.stored_in_burst(seq))
+        {
+            cx.because(cause);
         }
         let what = if delivery.deliveries > 1 {
             let why = last.map_or(Redelivery::Unknown, |last| last.again);
@@ -34,10 +36,20 @@ impl HostedConsumer {
     }
 
     /// Returns the event that causes the proposal of a command: for a redelivery, the last event of its
-    /// message.
+    /// message; for a delivery after a burst, the event that stored it.
     pub(crate) fn cause_of(&self, command: &ConsumerCommand) -> Option<EventId> {
-        let ConsumerCommand::Delivered { sseq, deliveries: 2.., .. } = command else { return None };
-        self.last_events.get(sseq).map(|last| last.event)
+        match command {
+            ConsumerCommand::Delivered { sseq, deliveries: 2.., .. } => {
+                self.last_events.get(sseq).map(|last| last.event)
+            }
+            ConsumerCommand::Delivered { sseq, .. } => self.stored_in_burst(*sseq),
+            _ => None,
+        }
+    }
+
+    fn stored_in_burst(&self, seq: u64) -> Option<EventId> {
+        let index = self.burst.binary_search_by_key(&seq, |(seq, _)| *seq).ok()?;
+        self.burst.get(index).map(|(_, event)| *event)
     }
 
     /// Records what a consumer reports as `Output::Event`, mostly as a note in the trace. Returns the event
@@ -53,6 +65,7 @@ impl HostedConsumer {
             // Deliveries to the subject `to` wait for the other events of this time. Keep their cause, so
             // that they get it back when they resume.
             ConsumerEvent::Postponed { to } => self.postponed.push((to, outer_cause)),
+            ConsumerEvent::StoredInBurst { sseq } => self.burst.push((sseq, outer_cause)),
             ConsumerEvent::Resumed { to } => {
                 let postponed = self.postponed.iter().find(|(subject, _)| *subject == to);
                 return postponed.map_or(outer_cause, |(_, cause)| *cause);

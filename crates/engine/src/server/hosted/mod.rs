@@ -4,6 +4,7 @@
 //! operation of the leader is a method of [`LedStream`], which exists only for a stream that is led here.
 
 mod apply;
+mod burst;
 mod consumer;
 mod consumer_trace;
 mod damage;
@@ -33,9 +34,11 @@ use super::meta::Requester;
 use super::raft_member::Member;
 use super::timer::DeadlineTimer;
 
+pub(super) use burst::PlaceInBurst;
 pub use consumer::HostedConsumer;
 pub(super) use consumer::{LocalConsumer, has_subscribers};
 pub use damage::{Damage, Record};
+pub(crate) use direct::SLOW_WRITE_TIME;
 pub(super) use effect::{ConsumerId, Effect, Effects, ReplicaRemoval, ServerParts};
 pub use sourcing::{HostedSourcing, Sourcings};
 pub(super) use streams::Streams;
@@ -78,6 +81,10 @@ pub struct HostedStream {
     is_readable: bool,
     /// The timer for the next check whether the local replica has caught up.
     caught_up_timer: Option<TimerId>,
+    /// The state of its latest burst.
+    pub(super) burst: burst::Burst,
+    /// The last write of a follower, if that is a slow one.
+    slow_write: Option<Arc<direct::SlowWrite>>,
     /// The state that would survive a power failure.
     synced: Option<Arc<flush::Synced>>,
 }
@@ -120,6 +127,8 @@ impl HostedStream {
             previous_config: None,
             is_readable: false,
             caught_up_timer: None,
+            burst: burst::Burst::default(),
+            slow_write: None,
             synced: None,
         }
     }

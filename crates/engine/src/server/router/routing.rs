@@ -178,6 +178,12 @@ impl Router {
         servers
     }
 
+    /// Returns the subscribers of a subject that are in no queue group.
+    pub(crate) fn plain_subscribers(&self, subject: &str) -> Vec<RouteTarget> {
+        let mapped = self.without_domain(subject);
+        self.interest.look_up(mapped.as_deref().unwrap_or(subject)).plain
+    }
+
     /// Returns how often the interest that it knows has changed since the server started.
     pub const fn interest_version(&self) -> u64 {
         self.interest.version

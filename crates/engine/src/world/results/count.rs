@@ -26,8 +26,8 @@ pub enum Count {
     LostButCopied,
     /// Acknowledged messages that only unreachable servers have.
     Unreachable,
-    /// Messages that were removed before a durable consumer got them, or for lack of interest before anyone
-    /// did.
+    /// Messages that were removed before a durable consumer got them, in a burst before a waiting reader did,
+    /// or for lack of interest before anyone did.
     RemovedUnread,
     /// Tasks that a work queue has removed although no worker has done them.
     Undone,
@@ -212,7 +212,8 @@ impl Count {
                 state: "removed unread",
                 meaning: "A limit, a purge or a delete removed the message before a durable consumer \
                     could deliver it, or interest retention dropped it before anyone had read it. Buckets \
-                    and object stores do not count.",
+                    and object stores count only if a burst outran a waiting reader, as do ephemeral \
+                    consumers.",
                 moment: |message| {
                     Some(message.unread_placements().next()?.removal.as_ref()?.moment)
                 },

@@ -114,12 +114,13 @@ impl Placement {
     }
 
     /// Returns whether it was removed on purpose for a newer message: by a rollup, or as an old revision of a
-    /// key.
+    /// key. A revision that went in the burst that brought it was never old: no reader has had a chance.
     fn is_superseded(&self) -> bool {
-        match self.removal.as_ref().map(|removal| removal.cause) {
-            Some(RemovalCause::Replaced(_)) => true,
-            Some(RemovalCause::Limit(Limit::MessagesPerSubject(_))) => {
-                self.subject.starts_with("$KV.")
+        let Some(removal) = &self.removal else { return false };
+        match removal.cause {
+            RemovalCause::Replaced(_) => true,
+            RemovalCause::Limit(Limit::MessagesPerSubject(_)) => {
+                self.subject.starts_with("$KV.") && removal.moment.at > self.moment.at
             }
             _ => false,
         }
@@ -139,8 +140,8 @@ pub struct Removed {
     pub moment: HistoryPoint,
     /// The names of the consumers that were still to get it.
     pub missed_by: Box<[Arc<str>]>,
-    /// True if that is harm: one of them was durable, and the message was not simply out of date; or no one
-    /// had read it when interest retention dropped it.
+    /// True if that is harm: one of them was durable, and the message was not simply out of date; a burst
+    /// has outrun one of them; or no one had read it when interest retention dropped it.
     pub is_unread: bool,
     /// True if it was a task: its stream is a work queue, whose messages were meant to be done.
     pub(super) was_task: bool,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::jetstream::consumer::ack_subject::AckSubject;
 use crate::jetstream::consumer::command::ConsumerCommand;
 use crate::jetstream::consumer::note::ConsumerNote;
+use crate::jetstream::consumer::output::ConsumerEvent;
 use crate::jetstream::consumer::sequence::SequencePair;
 use crate::jetstream::consumer::settings::same_filters;
 use crate::jetstream::store::StoredMessage;
@@ -22,6 +23,10 @@ const CHECK_DELAY_AFTER_UPDATE: Span = Span::millis(100);
 /// A change of a stream's messages, for its consumers.
 #[derive(Debug, Clone)]
 pub(crate) enum StoreEvent {
+    /// Several messages are stored at this time. It precedes the events of each.
+    Burst,
+    /// The last of these messages is stored.
+    BurstEnd,
     /// A message was stored.
     Stored(Arc<StoredMessage>),
     /// Messages were removed, for any reason but a purge.
@@ -39,6 +44,11 @@ pub(crate) enum StoreEvent {
 impl Leader<'_, '_> {
     pub(crate) fn store_changed(&mut self, event: &StoreEvent) {
         match event {
+            StoreEvent::Burst => self.state.wakeup.set_burst(Some(self.cx.now)),
+            StoreEvent::BurstEnd => {
+                self.state.wakeup.set_burst(None);
+                self.deliver();
+            }
             StoreEvent::Stored(message) => self.stored(message),
             StoreEvent::Removed(messages) => self.removed(messages),
             StoreEvent::Purged(filter) => self.purged(filter),
@@ -63,6 +73,9 @@ impl Leader<'_, '_> {
         if message.seq >= self.state.cursor.next().sseq {
             let has_receiver = self.state.has_receiver();
             self.state.wakeup.signal_if(has_receiver);
+            if has_receiver && self.state.wakeup.is_in_burst(self.cx.now) {
+                self.cx.report(ConsumerEvent::StoredInBurst { sseq: message.seq });
+            }
             self.deliver();
         }
     }

@@ -299,6 +299,7 @@ fn as_sent(stored: &StoredMessage, ack: Subject, headers_only: bool) -> Message 
         headers: stored.headers.clone(),
         payload: stored.payload.clone(),
         answered_by: None,
+        program_get: None,
     };
     if headers_only {
         message.payload = Bytes::new();

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use crate::client::{self, Answer};
+use crate::jetstream::consumer::DeliveryKind;
 use crate::jetstream::store::StoredId;
 use crate::kernel::{ProcId, Time};
 use crate::server::ConsumerNote;
@@ -68,6 +69,52 @@ impl Record {
                 message.give_ups.push(GiveUp { consumer: key.clone(), seq, moment });
             }
         });
+    }
+
+    /// Reads a note about a consumer, in case it delivers a message that another replica has already removed.
+    pub(super) fn read_late_delivery(&mut self, key: &ConsumerKey, note: &ConsumerNote) {
+        let ConsumerNote::Delivered(delivery) = note else { return };
+        let id = StoredId { seq: delivery.seq, at: delivery.stored };
+        let Some(message) = self.placements.get(&key.stream, id) else { return };
+        let placement = self.messages.get(message).and_then(|it| it.placement(&key.stream, id));
+        let removal = placement.and_then(|it| it.removal.as_deref());
+        let Some(mut removal) = removal.filter(|it| it.missed_by.contains(&key.name)).cloned()
+        else {
+            return;
+        };
+        removal.missed_by =
+            removal.missed_by.iter().filter(|it| **it != key.name).cloned().collect();
+        removal.is_unread &= !removal.missed_by.is_empty();
+        self.messages.update(message, |message| {
+            let mut placements = message.placements.iter_mut();
+            if let Some(it) = placements.find(|it| it.id == id && it.stream == key.stream) {
+                it.removal = Some(Arc::new(removal));
+            }
+        });
+    }
+
+    /// Returns whether a message that is removed now was stored in the same instant, while an application was
+    /// ready to get it from this consumer.
+    pub(super) fn is_outrun(
+        &self,
+        world: &World,
+        stream: &StreamKey,
+        id: StoredId,
+        log: &ConsumerLog,
+    ) -> bool {
+        let message = self.placements.get(stream, id).and_then(|it| self.messages.get(it));
+        let placement = message.and_then(|it| it.placement(stream, id));
+        let is_ready = || {
+            let view = world.consumer(stream.jetstream.first_cluster(), &stream.name, &log.name);
+            view.as_ref().and_then(|it| it.best()).is_some_and(|best| {
+                // The step that ends the burst has already delivered what is left.
+                best.consumer.has_passed(id.seq)
+                    || best.consumer.hold(world.now(), DeliveryKind::First).is_none()
+            })
+        };
+        placement.is_some_and(|it| it.moment.at == world.now())
+            && !(log.config.direct || log.config.sourcing)
+            && is_ready()
     }
 
     /// Returns whether a consumer, a mirror or a source may have got a message of a stream.

@@ -11,7 +11,7 @@ use crate::server::{Note, Removal, RemovedMessage, SourcingNote};
 use crate::world::bucket::BucketKind;
 use crate::world::results::messages::{ConsumerKey, RemovalCause, Removed, StreamKey};
 use crate::world::results::stream_logs::{KnownId, requester};
-use crate::world::results::{HistoryPoint, Placement, TrackedMessage};
+use crate::world::results::{ConsumerLog, HistoryPoint, Placement, TrackedMessage};
 use crate::world::{Event, World};
 
 use super::Record;
@@ -114,6 +114,7 @@ impl Record {
                 let key = ConsumerKey { stream, name: Arc::clone(consumer) };
                 self.consumer_logs.read(world, event, &key, what);
                 self.read_give_up(world, &key, what);
+                self.read_late_delivery(&key, what);
             }
             Note::Sourcing { source, what, .. } => {
                 self.read_sourcing(world, event, &stream, source, what)
@@ -190,8 +191,12 @@ impl Record {
         let was_to_be_done = matches!(cause, RemovalCause::Dequeued | RemovalCause::Limit(_))
             || self.consumer_logs.for_stream(stream).next().is_some();
         let was_task = was_to_be_done && is_work_queue(world, event, stream);
-        let waiting = self.waiting_for(world, stream, id);
+        let mut waiting = self.waiting_for(world, stream, id);
+        let is_outrun = |log: &ConsumerLog| self.is_outrun(world, stream, id, log);
+        // Captions name the first.
+        waiting.sort_by_key(|log| !is_outrun(log));
         let is_unread = match cause {
+            RemovalCause::Limit(_) if waiting.first().is_some_and(|log| is_outrun(log)) => true,
             // Buckets and object stores remove old values on purpose, and so does a rollup.
             _ if BucketKind::from_stream_name(&stream.name).is_some() => false,
             RemovalCause::Limit(_) | RemovalCause::Purged | RemovalCause::Deleted => {
