@@ -14,7 +14,7 @@ use super::cause::Cause;
 use super::cause::stream::StreamCause;
 use super::diagnosis::Diagnosis;
 use super::explanation::Remedy;
-use super::find::sourcing::{filters, is_own_origin, origins, region_for_mirror};
+use super::find::sourcing::{filters, is_own_origin, namesake_mirror, origins, region_for_mirror};
 use super::find::stream::similar_stream;
 use super::stream_ref::{
     StreamRef, add_domain, add_region, example_subject, free_region, free_subject, passes_filters,
@@ -126,6 +126,11 @@ fn set_up_stream(
     }
     for source in origins(&config) {
         setup.provide_origin(source);
+    }
+    if let Some(mirror) = namesake_mirror(world, cluster, &config.name) {
+        setup.delete(&mirror, "which the code creates again");
+        let region = world.topology().cluster(mirror.cluster)?.name.clone();
+        return Some(Offer::new(setup.steps, Some(region)));
     }
     let region = match region_for_mirror(world, cluster, &config.name) {
         Some(other_cluster) => &world.topology().cluster(other_cluster)?.name,

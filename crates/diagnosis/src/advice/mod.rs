@@ -139,12 +139,13 @@ fn is_resolved(cause: &Cause, now: &World) -> bool {
             fate: Fate::NotSeen,
         }) => store_of(stream).is_some_and(|store| store.last_of(subject).is_some()),
         Cause::Sourcing(SourcingCause::DomainMissing { stream, .. }) => stream.find(now).is_some(),
-        Cause::Sourcing(SourcingCause::WouldMirrorItself { stream, .. }) => {
+        Cause::Sourcing(SourcingCause::WouldMirrorItself { stream, namesake, .. }) => {
+            let mirror =
+                stream.cluster.and_then(|it| sourcing::namesake_mirror(now, it, &stream.name));
+            let created = mirror.and_then(|view| Some(view.best()?.stream.created()));
+            // A mirror that was there before the request is not the one that the user wanted to create.
             config_of(stream).is_some_and(|it| it.mirror.is_some())
-                || stream
-                    .cluster
-                    .and_then(|it| sourcing::namesake_mirror(now, it, &stream.name))
-                    .is_some()
+                || created > namesake.as_ref().map(|(_, created)| *created)
         }
         _ => false,
     }

@@ -254,6 +254,7 @@ fn for_sourcing(cause: &SourcingCause, world: &World) -> Option<Remedy> {
         SourcingCause::MirrorsItself { stream } => {
             Some(Remedy::new("Delete the mirror", stream.remove()))
         }
+        SourcingCause::WouldMirrorItself { namesake: Some(_), .. } => None,
         SourcingCause::WouldMirrorItself { stream, .. } => match stream.find(world) {
             Some(_) => mirror_elsewhere(world, stream.cluster?, &stream.name),
             None => Some(stream.renewed(world)?.create(&[])),

@@ -1,5 +1,7 @@
 //! Explains why a mirror or source does not copy from a reachable origin, or has itself as its origin.
 
+use windtunnel_engine::kernel::Time;
+
 use super::tally::Tally;
 use crate::explanation::Explanation;
 use crate::stream_ref::StreamRef;
@@ -11,8 +13,9 @@ use crate::stream_ref::StreamRef;
 pub enum SourcingCause {
     /// A mirror has the name of its origin, in the same JetStream.
     MirrorsItself { stream: StreamRef },
-    /// A mirror of itself was requested, and was not created.
-    WouldMirrorItself { stream: StreamRef, has_origin: bool },
+    /// A mirror of itself was requested, and was not created. `namesake` is the mirror of that name which
+    /// another domain already had, with the time of its creation.
+    WouldMirrorItself { stream: StreamRef, has_origin: bool, namesake: Option<(StreamRef, Time)> },
     /// A mirror names no domain, but its origin of the same name is in another.
     DomainMissing { stream: StreamRef, origin: StreamRef, domain: String },
     /// The origin lacks the consumer that the mirror or source is to use.
@@ -34,7 +37,11 @@ impl SourcingCause {
                  JetStream domain.",
                 stream.capitalized()
             )),
-            Self::WouldMirrorItself { stream, has_origin } => says(format!(
+            Self::WouldMirrorItself { stream, namesake: Some((mirror, _)), .. } => says(format!(
+                "The request went to the domain of its origin, {stream}. A mirror with the same name must \
+                 be created in another domain, as {mirror} was."
+            )),
+            Self::WouldMirrorItself { stream, has_origin, namesake: None } => says(format!(
                 "A mirror with the same name as its origin must be in another JetStream domain. It \
                  must also name the domain of its origin, {stream}{}.",
                 if *has_origin { "" } else { ", which did not exist yet" }

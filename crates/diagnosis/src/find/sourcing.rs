@@ -65,7 +65,9 @@ pub(crate) fn refused_self_mirror(world: &World, cluster: ClusterId, name: &str)
             domain,
         };
     }
-    SourcingCause::WouldMirrorItself { stream, has_origin }
+    let namesake = namesake_mirror(world, cluster, name)
+        .and_then(|view| Some((StreamRef::from_view(world, &view), view.best()?.stream.created())));
+    SourcingCause::WouldMirrorItself { stream, has_origin, namesake }
 }
 
 /// Returns a cluster of another JetStream that can mirror a stream under the same name.

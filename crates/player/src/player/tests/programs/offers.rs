@@ -92,6 +92,17 @@ fn a_mirror_of_the_own_domain_is_made_by_the_same_code_in_a_new_region() {
 }
 
 #[test]
+fn a_mirror_that_another_region_has_is_made_again_there() {
+    let mut page = Page::with_player(open_playground("mirror"));
+    let origin = json!({ "name": "ORDERS", "external": { "api": "$JS.us-east.API" } });
+    let code = creation_code(&json!({ "name": "ORDERS", "mirror": origin }));
+    page.run_new(&format!("{code}\nraise"));
+    page.go_to(page.player.world().now() + Span::secs(2));
+    assert_eq!(accept(&mut page).rerun_in.as_deref(), Some("eu-west"));
+    assert_eq!(subjects(&page, ClusterId(1), "ORDERS").len(), 3);
+}
+
+#[test]
 fn a_mirror_of_an_unknown_domain_gets_that_region_with_its_origin() {
     let mut page = page_with_stream(&[], &mirror_of("hub"));
     assert_eq!(accept(&mut page).rerun_in, None);
