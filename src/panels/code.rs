@@ -101,6 +101,7 @@ fn run_button(code: Arc<Code>, language: Signal<Language>) -> impl IntoView {
     let panels = expect_context::<Panels>();
     move || {
         let runs_in = runtime_of(language.get())?;
+        code.title_in(language.get())?;
         if !panels.offers(DrawerTab::Program) {
             return None;
         }

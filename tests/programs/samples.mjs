@@ -9,14 +9,14 @@ import { expect, test } from "@playwright/test";
 import { openSandbox } from "./support/chromium.mjs";
 import { Simulation } from "./support/simulation.mjs";
 
-/** For each language: the code of a sample, and the samples that wait for messages. */
+/** Returns the code of a sample, for each language. */
 const LANGUAGES = {
-  python: { codeOf: (sample) => sample.python, waiting: ["Subscribe"] },
-  javascript: {
-    codeOf: ({ number }) => readFileSync(join(dirname(process.env.SNIPPETS), `node/p${number}.mjs`), "utf8"),
-    waiting: ["Subscribe", "Watch keys", "Watch objects"],
-  },
+  python: (sample) => sample.python,
+  javascript: ({ number }) =>
+    readFileSync(join(dirname(process.env.SNIPPETS), `node/p${number}.mjs`), "utf8"),
 };
+
+const waits = ({ title, answer }) => answer?.goes_on || title === "Subscribe" || title === "Watch keys";
 
 const PREPARE = `
 wanted = kind, names = fixtures.parse(sample["shows"])
@@ -33,8 +33,13 @@ function withoutObjects(_key, value) {
 
 const { snippets } = JSON.parse(readFileSync(process.env.SNIPPETS, "utf8"), withoutObjects);
 const size = (sample) => JSON.stringify(sample).length;
-// The last of each title counts: the one with the least to prepare.
-const samples = new Map(snippets.sort((a, b) => size(b) - size(a)).map((sample) => [sample.title, sample]));
+// PREPARE fills no mirror, puts only the object of a lesson's sample, and creates no stream late.
+const isPrepared = ({ shows, streams, before }) =>
+  !(["Key", "Object"].includes(shows.kind) && streams.some(({ config }) => config.mirror)) &&
+  !(shows.kind === "App" && streams.length > before.length);
+const needsObject = ({ shows, title }) =>
+  shows.kind === "Call" && /(a file|an object|the objects)$/.test(title);
+const bySize = snippets.filter((it) => isPrepared(it) && !needsObject(it)).sort((a, b) => size(b) - size(a));
 
 let sandbox, simulation;
 /** The one program of each language. */
@@ -51,15 +56,18 @@ async function runToEnd(language, code) {
 /** Runs a sample that waits for messages. A subscriber gets one. */
 async function runAndStop(language, code) {
   const program = programs[language];
+  const before = await simulation.look(program);
   expect((await simulation.run(program, code, 1000)).done).toBe(false);
-  const subject = code.match(/subscribe\(\s*"(.*?)"/)?.[1].replace(/[*>]/g, "x");
+  const subject = code.match(/nc\.subscribe\(\s*"(.*?)"/)?.[1].replace(/[*>]/g, "x");
   if (subject) await runToEnd("python", `await nc.publish("${subject}", b"something new")`);
   const { stdout, stderr, fragments } = await simulation.look(program);
   expect(fragments.at(-1).error?.text).toBeUndefined();
-  expect(stderr).toBe("");
-  if (subject) expect(stdout).toMatch(/something new/);
+  expect(stderr).toBe(before.stderr);
+  if (subject) expect(stdout.slice(before.stdout.length)).toMatch(/something new/);
   // It may have wanted only one message.
   if (!fragments.at(-1).done) await simulation.command({ do: "stop", program });
+  // What it prints as it stops must not count for the next sample.
+  await simulation.command({ do: "wait", ms: 250 });
 }
 
 test.beforeAll(async ({ browser }) => {
@@ -72,13 +80,16 @@ test.beforeAll(async ({ browser }) => {
 });
 test.afterAll(() => Promise.resolve(simulation?.close()).finally(sandbox?.close));
 
-for (const [title, sample] of samples) {
-  for (const [language, { codeOf, waiting }] of Object.entries(LANGUAGES)) {
+for (const [language, codeOf] of Object.entries(LANGUAGES)) {
+  // The last of each call counts: the one with the least to prepare.
+  const samples = new Map(bySize.map((sample) => [sample.calls[language], sample]));
+  samples.delete(undefined);
+  for (const [title, sample] of samples) {
     test(`${language}: ${title} (${sample.at})`, async () => {
       await runToEnd("python", `sample = json.loads(${JSON.stringify(JSON.stringify(sample))})${PREPARE}`);
       const file = sample.shows.kind === "Object" && sample.shows.name;
       if (file) await simulation.command({ do: "file", name: file, text: "small" });
-      await (waiting.includes(title) ? runAndStop : runToEnd)(language, codeOf(sample));
+      await (waits(sample) ? runAndStop : runToEnd)(language, codeOf(sample));
     });
   }
 }

@@ -1,25 +1,24 @@
-//! The code samples that lessons and the inspector show: Go is compiled, and the other languages run against
-//! the real nats-server. Python and JavaScript also run in the page's sandbox, against the engine.
+//! The code samples that lessons, chapters and the inspector show. All languages and the CLI run against the
+//! real nats-server. Python and JavaScript also run in the page's sandbox, against the engine.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::util::{TEST_PROFILE, build_binary, files_ending_in, playwright, root};
+use crate::util::{TEST_PROFILE, build_binary, executable, files_ending_in, playwright, root};
 use crate::{clients, requirements, tools};
-
-const NATS_GO: &str = "github.com/nats-io/nats.go";
-const NATS_GO_VERSION: &str = "v1.53.1";
 
 /// Writes all samples as programs, and checks them.
 pub(crate) fn check(sh: &Shell) -> Result<()> {
     let lesson = build_binary(sh, "lesson", TEST_PROFILE)?;
-    let mut lessons = files_ending_in(sh, Path::new("content/lessons"), ".md")?;
-    lessons.extend(files_ending_in(sh, Path::new("content/talks"), ".md")?);
+    let mut files =
+        vec!["tests/clients/samples.md".into(), "tests/clients/sample-settings.md".into()];
+    for kind in ["chapters", "lessons", "talks"] {
+        files.extend(files_ending_in(sh, &Path::new("content").join(kind), ".md")?);
+    }
     let folder = root().join("target").join("samples");
-    cmd!(sh, "{lesson} programs {folder} {lessons...} tests/clients/samples.md").quiet().run()?;
-    compile_go(sh, &folder.join("go"))?;
+    cmd!(sh, "{lesson} programs {folder} {files...}").quiet().run()?;
     run_with_hostile_data(sh)?;
     run_as_fragments(sh, &folder)?;
     run_on_real_server(sh, &folder)
@@ -49,30 +48,26 @@ fn run_on_real_server(sh: &Shell, folder: &Path) -> Result<()> {
     let _snippets = sh.push_env("SNIPPETS", folder.join("rust.rs"));
     let rust = clients::build_rust_client(sh, "snippets", "dev")?;
     let server = tools::nats_server(sh)?;
-    clients::python_script(sh, "snippets.py")?.arg(server).arg(folder).arg(rust).run()?;
+    let go = build_go(sh, &folder.join("go"))?;
+    clients::python_script(sh, "snippets.py")?
+        .args([server, folder.to_owned(), go, rust, tools::nats_cli(sh)?])
+        .run()?;
     Ok(())
 }
 
-/// Compiles the Go samples against the real nats.go, or against our stub where that cannot be downloaded.
-fn compile_go(sh: &Shell, folder: &Path) -> Result<()> {
+/// Builds the Go samples as one program, with the versions in `tests/clients/go`. Returns its path.
+fn build_go(sh: &Shell, folder: &Path) -> Result<PathBuf> {
+    for file in sh.read_dir("tests/clients/go")? {
+        sh.copy_file(file, folder)?;
+    }
+    let program = executable(folder, "samples");
     let go = tools::go(sh)?;
     let _folder = sh.push_dir(folder);
-    let go = || {
-        cmd!(sh, "{go}")
-            .env("GOCACHE", tools::folder().join("go-cache"))
-            .env("GOTOOLCHAIN", "local")
-            .env("GOWORK", "off")
-    };
-    let module = format!("module samples\n\ngo 1.21\n\nrequire {NATS_GO} {NATS_GO_VERSION}\n");
-    sh.write_file("go.mod", &module)?;
-    let against = if go().args(["mod", "download", NATS_GO]).run().is_ok() {
-        format!("the real {NATS_GO} {NATS_GO_VERSION}")
-    } else {
-        let stub = root().join("tests/clients/go");
-        sh.write_file("go.mod", format!("{module}\nreplace {NATS_GO} => {stub:?}\n"))?;
-        format!("our STUB in tests/clients/go only: {NATS_GO} cannot be downloaded here")
-    };
-    go().args(["build", "-mod=mod", "./..."]).run()?;
-    println!("The Go samples compile against {against}.");
-    Ok(())
+    cmd!(sh, "{go} build -buildvcs=false -o {program}")
+        .env("GOCACHE", tools::folder().join("go-cache"))
+        .env("GOTOOLCHAIN", "local")
+        .env("GOWORK", "off")
+        .env("CGO_ENABLED", "0")
+        .run()?;
+    Ok(program)
 }

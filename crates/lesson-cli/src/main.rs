@@ -41,7 +41,7 @@ enum Cli {
     Programs {
         /// The folder for the programs
         folder: PathBuf,
-        /// The lessons' Markdown files; of the last one, the calls that it makes count too
+        /// The Markdown files of lessons and chapters; of those in tests/clients, all calls count
         #[arg(required = true)]
         files: Vec<String>,
     },

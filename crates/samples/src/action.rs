@@ -1,21 +1,25 @@
 //! The call that a client made, as code.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use windtunnel_engine::client::{
-    Answer, Call as ClientCall, CallOutcome, Client, OpId, OpRecord, kv, object,
+    API_TIMEOUT, Answer, Call as ClientCall, CallOutcome, Client, Deliver, Dialect, OpId, OpRecord,
+    kv, object,
 };
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, Span, Time};
 use windtunnel_engine::nats::api::{MsgDeleteRequest, MsgGetRequest};
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::World;
 
+use super::Language;
+use super::apps::ordered_read;
 use super::build::{
-    PublishKind, StoreKind, bucket_or_store, consumer, consumer_call, first_message, key_code,
-    message, number, publish, purge, sent, stream, stream_call, work,
+    PublishKind, consumer_call, key_code, message, publish, purge, sent, stream_call, subscribe,
+    wait, work,
 };
 use super::calls::{Call, bucket, consumer as pull, core, object as store, stream as js};
 use super::code::Code;
+use super::configure::{api_request, consumer, on_stream, pause_end, stream_or_store, text};
 use super::snippet::{KeyCall, ObjectCall, WorkAnswer};
 use super::value::CallValue;
 
@@ -24,15 +28,6 @@ struct LastCall<'a> {
     record: &'a OpRecord,
     /// None if it cannot be shown.
     code: Option<Code>,
-}
-
-/// The origin of a client's call.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Caller {
-    /// A person, at the console or with a button.
-    Person,
-    /// The behaviour of the app itself.
-    App,
 }
 
 /// A call that a person made.
@@ -48,9 +43,8 @@ pub struct MadeCall<'a> {
 
 /// Returns the last call that a person made with any client.
 pub fn latest_call(world: &World) -> Option<MadeCall<'_>> {
-    let last_calls = world
-        .clients()
-        .filter_map(|(process, _, client)| Some((process, last_call(client, Caller::Person)?)));
+    let last_calls =
+        world.clients().filter_map(|(process, _, client)| Some((process, last_call(client)?)));
     // Of two calls at the same time, the subscription was the earlier one, because starting it lets no time
     // pass.
     let (client, LastCall { record, code }) = last_calls
@@ -72,20 +66,17 @@ fn located(world: &World, client: ProcId, code: Code) -> Code {
     code.in_cluster(world, cluster)
 }
 
-/// Returns the last call of one client: of a person if there was one, else of its own behaviour.
+/// Returns the last call that a person made with one client.
 pub fn latest_of(world: &World, process: ProcId) -> Option<Code> {
     let client = world.client(process)?;
-    let LastCall { code, .. } =
-        last_call(client, Caller::Person).or_else(|| last_call(client, Caller::App))?;
-    Some(located(world, process, code?))
+    Some(located(world, process, last_call(client)?.code?))
 }
 
-/// Returns the last call that `caller` made with a client. It skips the reads that the CLI makes after a
+/// Returns the last call that a person made with a client. It skips the reads that the CLI makes after a
 /// change, and reads that have no code.
-fn last_call(client: &Client, caller: Caller) -> Option<LastCall<'_>> {
-    let is_own = caller == Caller::App;
+fn last_call(client: &Client) -> Option<LastCall<'_>> {
     let calls = client.ops().rev();
-    let mut calls = calls.filter(|(_, op)| op.part_of.is_none() && op.own == is_own).peekable();
+    let mut calls = calls.filter(|(_, op)| op.part_of.is_none() && !op.own).peekable();
     while let Some((id, op)) = calls.next() {
         // The CLI shows a stream that it has changed, and the page asks why no message came.
         let is_extra = |before: &OpRecord| {
@@ -217,83 +208,77 @@ fn former_config(client: &Client, id: OpId, name: &str) -> Option<Value> {
 fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
     let mut domain = op.call.domain();
     let code = match &*op.call {
-        ClientCall::Publish { message, count } => {
-            Some(publish(&first_message(message), PublishKind::Core).repeated(*count))
-        }
+        ClientCall::Publish { message, count } => Some(publish(message, *count, PublishKind::Core)),
         ClientCall::JsPublish { message, count, .. } => {
-            Some(publish(&first_message(message), PublishKind::JetStream).repeated(*count))
+            Some(publish(message, *count, PublishKind::JetStream))
         }
-        ClientCall::Request { message, .. } => Some(sent(&core::REQUEST, &first_message(message))),
+        ClientCall::Request { message, timeout, replies: 1 } => {
+            let code = sent(&core::REQUEST, message, 1).with("timeout", Some(wait(*timeout)));
+            Some(code.when("patience", *timeout != API_TIMEOUT))
+        }
         ClientCall::Subscribe { subject, queue, max } => {
-            let subject = CallValue::Text(subject.clone());
-            let code = Code::new(&core::SUBSCRIBE, vec![("subject", subject)]);
-            let queue = queue.clone().map(CallValue::Text);
-            let options = (queue.is_some() || max.is_some()).then_some(CallValue::Nothing);
-            Some(code.with("queue", queue).with("count", max.map(number)).with("options", options))
+            Some(subscribe(subject, queue.as_deref(), *max))
         }
         ClientCall::Api { subject, body } => {
             let (its_domain, endpoint) = endpoint(subject)?;
             domain = its_domain;
-            api_code(client, id, endpoint, body)
+            api_code(client, id, endpoint, body, op.started)
         }
-        ClientCall::Next { stream, consumer, answer, .. } => {
-            let mut code = work(stream, consumer, answer_of(answer.as_ref()));
-            // An application answers with calls of its own.
-            if answer.is_none() && !op.own {
-                code.answer = Some(&pull::LATER);
-            }
-            Some(code)
-        }
-        ClientCall::Consume { stream, consumer: Some(consumer), answer, .. } => {
-            Some(work(stream, consumer, answer_of(answer.as_ref())))
-        }
+        ClientCall::Next { answer, .. } => fetch_code(&op.call, answer.as_ref()),
         ClientCall::Answer { op, answer, .. } => {
             let call = &client.op(*op)?.call;
             domain = call.domain();
-            match &**call {
-                ClientCall::Next { stream, consumer, .. }
-                | ClientCall::Consume { stream, consumer: Some(consumer), .. } => Some(Code {
-                    is_only_answer: true,
-                    ..work(stream, consumer, answer_of(Some(answer)))
-                }),
-                _ => None,
-            }
+            Some(Code { is_only_answer: true, ..fetch_code(call, Some(answer))? })
         }
         ClientCall::Kv(op) => key_value_code(client, id, op),
         ClientCall::Object(op) => object_code(op),
         ClientCall::Flush => Some(Code::new(&core::ROUND_TRIP, Vec::new())),
         _ => None,
     };
-    Some(Code { domain: domain.map(str::to_owned), ..code? })
+    let code = code?.in_domain(domain);
+    Language::ALL.into_iter().any(|language| code.title_in(language).is_some()).then_some(code)
 }
 
-fn answer_of(answer: Option<&Answer>) -> WorkAnswer {
-    match answer {
-        Some(Answer::Nak { delay: Some(delay) }) => WorkAnswer::NakLater(*delay),
-        Some(Answer::Nak { delay: None }) => WorkAnswer::Nak,
-        Some(Answer::Term { .. }) => WorkAnswer::Term,
-        Some(Answer::InProgress) => WorkAnswer::InProgress,
-        Some(Answer::Ack) | None => WorkAnswer::Ack,
+/// Returns a fetch of one message with its answer, if that is all that the call does.
+fn fetch_code(call: &ClientCall, answer: Option<&Answer>) -> Option<Code> {
+    let ClientCall::Next { stream, consumer, batch: 1, max_bytes: None, more, .. } = call else {
+        return None;
+    };
+    if !more.is_empty() {
+        return None;
     }
+    let answered = |answer| work(stream, consumer, answer);
+    let unanswered = |cells| Code { answer: Some(cells), ..answered(WorkAnswer::Ack) };
+    Some(match answer {
+        None => unanswered(&pull::LATER),
+        Some(Answer::InProgress) => unanswered(&pull::SIGNAL),
+        Some(Answer::Ack) => answered(WorkAnswer::Ack),
+        Some(Answer::Nak { delay: Some(delay) }) => answered(WorkAnswer::NakLater(*delay)),
+        Some(Answer::Nak { delay: None }) => answered(WorkAnswer::Nak),
+        Some(Answer::Term { reason: None }) => answered(WorkAnswer::Term),
+        Some(Answer::Term { reason: Some(_) }) => return None,
+    })
 }
 
-/// Returns a call to an endpoint of the JetStream API.
-fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Code> {
+/// Returns a call to an endpoint of the JetStream API, which was made at a time.
+fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str, at: Time) -> Option<Code> {
     let tokens: Vec<&str> = endpoint.split('.').collect();
     let body = body.as_bytes();
     match tokens.as_slice() {
         ["STREAM", "CREATE", _] => {
-            Some(stream_of(&serde_json::from_slice::<Value>(body).ok()?, None))
+            stream_or_store(&serde_json::from_slice::<Value>(body).ok()?, None)
         }
         ["STREAM", "UPDATE", name] => update_code(client, id, name, body),
         ["STREAM", "INFO", name] => Some(stream_call(&js::INFO, name)),
         ["STREAM", "PURGE", name] => {
-            Some(purge(name, &serde_json::from_slice::<Value>(body).unwrap_or_default()))
+            let request = serde_json::from_slice(body).unwrap_or_else(|_| json!({}));
+            Some(on_stream(purge(name, &request), name, api_request(endpoint, request)))
         }
         ["STREAM", "DELETE", name] => Some(stream_call(&js::DELETE, name)),
         ["STREAM", "MSG", "GET", name] => {
             let request = MsgGetRequest::decode(body).ok()?;
             match (request.seq, request.last_by_subj) {
+                _ if !request.next_by_subj.is_empty() => None,
                 (0, subject) if subject.is_empty() => None,
                 (0, subject) => {
                     let code = stream_call(&js::GET_MESSAGE, name);
@@ -303,7 +288,9 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
             }
         }
         ["STREAM", "MSG", "DELETE", name] => {
-            Some(message(&js::DELETE_MESSAGE, name, MsgDeleteRequest::decode(body).ok()?.seq))
+            let seq = MsgDeleteRequest::decode(body).ok()?.seq;
+            let request = api_request(endpoint, json!({ "seq": seq }));
+            Some(on_stream(message(&js::DELETE_MESSAGE, name, seq), name, request))
         }
         ["CONSUMER", "CREATE", name, ..] | ["CONSUMER", "DURABLE", "CREATE", name, _] => {
             let request = serde_json::from_slice::<Value>(body).ok()?;
@@ -313,17 +300,18 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
                 name,
                 config,
                 former_config(client, id, &format!(".{name}.{consumer_name}")).as_ref(),
+                at,
             )
         }
         ["CONSUMER", "PAUSE", name, consumer_name] => {
             let request = serde_json::from_slice::<Value>(body).unwrap_or_default();
-            Some(match request["pause_until"].as_str() {
-                Some(until) => {
-                    let until = Some(CallValue::Text(until.to_owned()));
-                    consumer_call(&pull::PAUSE, name, consumer_name).with("until", until)
-                }
-                None => consumer_call(&pull::RESUME, name, consumer_name),
-            })
+            let Some(end) = pause_end(&request) else {
+                return Some(consumer_call(&pull::RESUME, name, consumer_name));
+            };
+            // The simulated time is long past on the reader's clock, so the code pauses for as long.
+            let millis = end.since(at).as_nanos().div_ceil(1_000_000);
+            let pause = (millis > 0).then(|| wait(Span(millis.saturating_mul(1_000_000))))?;
+            Some(consumer_call(&pull::PAUSE, name, consumer_name).with("pause", Some(pause)))
         }
         ["CONSUMER", "INFO", name, consumer_name] => {
             Some(consumer_call(&pull::INFO, name, consumer_name))
@@ -338,17 +326,7 @@ fn api_code(client: &Client, id: OpId, endpoint: &str, body: &str) -> Option<Cod
 /// Returns the change of a stream, of a bucket or of a store, if its former configuration is known.
 fn update_code(client: &Client, id: OpId, name: &str, body: &[u8]) -> Option<Code> {
     let was = former_config(client, id, &format!(".{name}"))?;
-    Some(stream_of(&serde_json::from_slice::<Value>(body).ok()?, Some(&was)))
-}
-
-/// Returns the creation or the change of a stream, of a bucket or of a store.
-fn stream_of(config: &Value, was: Option<&Value>) -> Code {
-    let name = config["name"].as_str().unwrap_or_default();
-    match (name.strip_prefix("KV_"), name.strip_prefix("OBJ_")) {
-        (Some(bucket), _) => bucket_or_store(bucket, config, was, StoreKind::KeyValue),
-        (_, Some(store)) => bucket_or_store(store, config, was, StoreKind::Object),
-        _ => stream(config, was),
-    }
+    stream_or_store(&serde_json::from_slice::<Value>(body).ok()?, Some(&was))
 }
 
 fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
@@ -367,7 +345,7 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
             let body = config.body(&op.bucket, op.act, op.dialect);
             return match op.act {
                 kv::OpKind::Add => {
-                    Some(stream_of(&serde_json::from_str::<Value>(&body).ok()?, None))
+                    stream_or_store(&serde_json::from_str::<Value>(&body).ok()?, None)
                 }
                 _ => update_code(client, id, &op.stream(), body.as_bytes()),
             };
@@ -381,30 +359,40 @@ fn key_value_code(client: &Client, id: OpId, op: &kv::Op) -> Option<Code> {
     // A watch or a list has patterns instead of a key; `>` stands for all keys.
     let key = match (op.key.as_str(), op.keys.as_slice()) {
         ("", [key]) => key,
-        ("", _) => ">",
+        ("", []) => ">",
+        ("", _) => return None,
         (key, _) => key,
     };
-    let mut code = key_code(&op.bucket, key, call, op.value.clone(), op.revision);
-    if let Some(ttl) = op.ttl {
-        let nanos = i64::try_from(ttl.as_nanos()).unwrap_or(i64::MAX);
-        let text = CallValue::Text(go_duration(ttl.as_nanos()));
-        code.values.extend([("ttl", CallValue::Span(nanos)), ("text", text)]);
+    // For nats-py, the filter of a list is a substring, and the samples take a pattern.
+    let has_substring = call == KeyCall::Keys && key != ">" && op.dialect == Dialect::Python;
+    if op.meta_only || has_substring {
+        return None;
     }
-    if key != ">" {
-        code.values.push(("filter", CallValue::Text(key.to_owned())));
+    let mut code = key_code(&op.bucket, key, call, &op.value, op.revision)
+        .with_setting("ttl", op.ttl.map(wait))
+        .with("text", op.ttl.map(|ttl| text(&go_duration(ttl.as_nanos()))));
+    if call == KeyCall::Keys && key != ">" {
+        code.values.retain(|(name, _)| *name != "all");
+        code = code.with_setting("filter", Some(text(key)));
     }
+    Some(if call == KeyCall::Watch { watch_code(code, op, key) } else { code })
+}
+
+/// Adds the options of a watch, and the ordered consumer that it is, for the clients that lack one of them.
+fn watch_code(mut code: Code, op: &kv::Op, pattern: &str) -> Code {
     code.values.retain(|(name, _)| !op.updates || *name != "current");
-    let flags = [
-        ("history", op.history),
-        ("updatesOnly", op.updates),
-        ("ignoreDeletes", op.ignore_deletes),
-    ];
-    for (name, is_on) in flags {
-        if is_on {
-            code.values.push((name, CallValue::Flag(true)));
-        }
-    }
-    Some(code)
+    let on = |is_on: bool| is_on.then_some(CallValue::Flag(true));
+    let deliver = match op.revision {
+        Some(revision) => Deliver::Sequence(revision),
+        None if op.updates => Deliver::New,
+        None if op.history => Deliver::All,
+        None => Deliver::LastPerSubject,
+    };
+    let read = ordered_read(&op.stream(), &format!("$KV.{}.{pattern}", op.bucket), deliver);
+    code.with_setting("history", on(op.history))
+        .with_setting("updatesOnly", on(op.updates))
+        .with_setting("ignoreDeletes", on(op.ignore_deletes))
+        .or_else(read.with_setting("ignoreDeletes", on(op.ignore_deletes)))
 }
 
 fn object_code(op: &object::Op) -> Option<Code> {
@@ -412,6 +400,7 @@ fn object_code(op: &object::Op) -> Option<Code> {
         Some(Code::new(call, vec![("bucket", CallValue::Text(op.bucket.clone()))]))
     };
     let call = match op.act {
+        _ if op.show_deleted || op.updates => return None,
         object::OpKind::Put => ObjectCall::Put,
         object::OpKind::Get => ObjectCall::Get,
         object::OpKind::Info => ObjectCall::Info,
@@ -422,7 +411,7 @@ fn object_code(op: &object::Op) -> Option<Code> {
         object::OpKind::Watch => return in_store(&store::WATCH),
         object::OpKind::Add => {
             let body = op.config.clone().unwrap_or_default().stream(&op.bucket, op.dialect);
-            return Some(stream_of(&serde_json::from_str::<Value>(&body).ok()?, None));
+            return stream_or_store(&serde_json::from_str::<Value>(&body).ok()?, None);
         }
         _ => return None,
     };

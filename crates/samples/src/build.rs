@@ -1,6 +1,6 @@
 //! Makes code from what a world has.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde_json::{Value, json};
@@ -8,16 +8,17 @@ use serde_json::{Value, json};
 use windtunnel_engine::client::object::{self as objects, CHUNK_SIZE, ObjectInfo, ObjectMeta};
 use windtunnel_engine::client::{Call as ClientCall, Dialect, Draft};
 use windtunnel_engine::jetstream::store::{MessageStore, StoredMessage};
-use windtunnel_engine::kernel::Time;
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Headers;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::World;
 
+use super::Language;
 use super::calls::{Call, bucket as kv, consumer as pull, core, object as obj, stream as js};
 use super::code::Code;
-use super::config::options;
-use super::options::{self, Table};
+use super::configure::{consumer, stream, stream_or_store, text};
 use super::snippet::{KeyCall, ObjectCall, Snippet, WorkAnswer};
+use super::template::Template;
 use super::value::CallValue;
 
 /// The size from which a payload is too long for code, in bytes.
@@ -42,20 +43,16 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
     };
     match snippet {
         Snippet::Stream { cluster, name } => {
-            stream_of(cluster, name).map(|(now, was)| stream(&now, was.as_ref()))
+            stream_of(cluster, name).and_then(|(now, was)| stream(&now, was.as_ref()))
         }
         Snippet::Consumer { cluster, stream, name } => {
             let now = consumer_config(world, cluster, stream, name)?;
             let before = before.and_then(|before| consumer_config(before, cluster, stream, name));
-            consumer(stream, &now.config, earlier(&now, before).as_ref())
+            consumer(stream, &now.config, earlier(&now, before).as_ref(), world.now())
         }
         Snippet::Work { stream, consumer, answer } => Some(work(stream, consumer, *answer)),
-        Snippet::Publish { subject } => {
-            published(world, subject).map(|draft| publish(&draft, PublishKind::JetStream))
-        }
-        Snippet::Subscribe { subject } => {
-            Some(Code::new(&core::SUBSCRIBE, vec![("subject", text(subject))]))
-        }
+        Snippet::Publish { subject } => published(world, subject),
+        Snippet::Subscribe { subject } => Some(subscribe(subject, None, None)),
         Snippet::Get { stream, sequence, .. } => Some(message(&js::GET_MESSAGE, stream, *sequence)),
         Snippet::Info { cluster, stream } => {
             let now = stream_config(world, cluster, stream);
@@ -65,13 +62,13 @@ fn code_of(snippet: &Snippet, world: &World, before: Option<&World>) -> Option<C
             Some(stream_call(call, stream))
         }
         Snippet::Bucket { cluster, bucket } => stream_of(cluster, &format!("KV_{bucket}"))
-            .map(|(now, was)| bucket_or_store(bucket, &now, was.as_ref(), StoreKind::KeyValue)),
+            .and_then(|(now, was)| stream_or_store(&now, was.as_ref())),
         Snippet::Key { cluster, bucket, key, call } => {
             let view = world.stream(world.cluster_id(cluster)?, &format!("KV_{bucket}"))?;
             key_call(bucket, key, *call, view.best()?.stream.store())
         }
         Snippet::Store { cluster, store } => stream_of(cluster, &format!("OBJ_{store}"))
-            .map(|(now, was)| bucket_or_store(store, &now, was.as_ref(), StoreKind::Object)),
+            .and_then(|(now, was)| stream_or_store(&now, was.as_ref())),
         Snippet::Object { cluster, store, name, call } => {
             let meta = stored_meta(world, cluster, store, name).unwrap_or_default();
             Some(object(store, name, *call, &meta))
@@ -101,89 +98,24 @@ fn consumer_config(world: &World, cluster: &str, stream: &str, name: &str) -> Op
     Some(DatedConfig { created: consumer.created(), config: json!(**consumer.config()) })
 }
 
-fn text(text: &str) -> CallValue {
-    CallValue::Text(text.to_owned())
-}
-
 pub(super) fn number(number: u64) -> CallValue {
     CallValue::Number(i64::try_from(number).unwrap_or(i64::MAX))
 }
 
-/// Returns the options that the code sets, and the call that sets them: `update` if the configuration differs
-/// from what it `was`, otherwise `create`.
-fn fields_and_call(
-    table: &Table,
-    now: &Value,
-    was: Option<&Value>,
-    [create, update]: [&'static Call; 2],
-) -> (CallValue, &'static Call) {
-    let changed = was.map(|was| options(table, now, Some(was)));
-    match changed.filter(|changed| !changed.is_empty()) {
-        Some(changed) => (CallValue::Fields(changed), update),
-        None => (CallValue::Fields(options(table, now, None)), create),
-    }
+pub(super) fn payload(content: &str) -> CallValue {
+    CallValue::Payload(Box::new(text(content)))
 }
 
-/// Returns the code that creates a stream, or changes it from what it `was`.
-pub(super) fn stream(now: &Value, was: Option<&Value>) -> Code {
-    // The real CLI rejects the flags of new sources in an update.
-    let changes_origins = was.is_some_and(|was| {
-        let differs = |name: &str| now[name] != was[name];
-        differs("sources") || (!now["mirror"].is_null() && differs("mirror"))
-    });
-    let update = if changes_origins { &js::UPDATE_SOURCES } else { &js::UPDATE };
-    let (fields, call) = fields_and_call(&options::STREAM, now, was, [&js::CREATE, update]);
-    Code::new(call, vec![("stream", text_field(now, "name")), ("fields", fields)])
+pub(super) fn wait(span: Span) -> CallValue {
+    CallValue::Wait(i64::try_from(span.as_nanos()).unwrap_or(i64::MAX))
 }
 
-/// Returns a field of a configuration that is a text.
-fn text_field(config: &Value, name: &str) -> CallValue {
-    text(config[name].as_str().unwrap_or_default())
-}
-
-/// Returns the code that creates a consumer, or changes it from what it `was`. Returns `None` for an
-/// ephemeral or a push consumer, which a client library creates by itself.
-pub(super) fn consumer(stream: &str, now: &Value, was: Option<&Value>) -> Option<Code> {
-    let name = text_field(now, "durable_name");
-    if name == text("") || !now["deliver_subject"].is_null() {
-        return None;
-    }
-    let (fields, call) =
-        fields_and_call(&options::CONSUMER, now, was, [&pull::CREATE, &pull::UPDATE]);
-    Some(Code::new(call, vec![("stream", text(stream)), ("consumer", name), ("fields", fields)]))
-}
-
-/// The two things that client libraries build on a stream.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum StoreKind {
-    KeyValue,
-    Object,
-}
-
-/// Returns the code that creates a bucket or store, or changes it from what it `was`, from the configuration
-/// of its stream.
-pub(super) fn bucket_or_store(
-    name: &str,
-    now: &Value,
-    was: Option<&Value>,
-    kind: StoreKind,
-) -> Code {
-    let (table, calls) = match kind {
-        StoreKind::KeyValue => (&options::BUCKET, [&kv::CREATE_BUCKET, &js::UPDATE_BUCKET]),
-        StoreKind::Object => (&options::STORE, [&obj::CREATE_STORE, &js::UPDATE_STORE]),
-    };
-    let (fields, call) = fields_and_call(table, now, was, calls);
-    let [create, _] = calls;
-    if *call == *create {
-        return Code::new(call, vec![("bucket", text(name)), ("fields", fields)]);
-    }
-    let values = vec![
-        ("bucket", text(name)),
-        ("stream", text_field(now, "name")),
-        ("flags", fields),
-        ("fields", CallValue::Fields(options(&options::STREAM, now, was))),
-    ];
-    Code::new(call, values)
+/// Returns a subscription that ends after `max` messages, if ever.
+pub(super) fn subscribe(subject: &str, queue: Option<&str>, max: Option<u64>) -> Code {
+    Code::new(&core::SUBSCRIBE, vec![("subject", text(subject))])
+        .with("queue", queue.map(text))
+        .with("count", max.map(number))
+        .when("options", queue.is_some() || max.is_some())
 }
 
 /// Returns a call on a stream.
@@ -204,7 +136,7 @@ pub(super) fn purge(stream: &str, request: &Value) -> Code {
         }
     }
     let is_partial = code.values.len() > 1;
-    code.with("only", is_partial.then_some(CallValue::Nothing))
+    code.when("only", is_partial)
 }
 
 /// Returns a call on a message of a stream.
@@ -220,62 +152,58 @@ pub(super) fn consumer_call(call: &'static Call, stream: &str, consumer: &str) -
 /// Returns the code with which a worker takes a message and answers it.
 pub(super) fn work(stream: &str, consumer: &str, answer: WorkAnswer) -> Code {
     let (answer, delay) = match answer {
-        WorkAnswer::Ack => (&pull::ACK, 0),
-        WorkAnswer::Nak => (&pull::NAK, 0),
-        WorkAnswer::NakLater(delay) => (&pull::NAK_LATER, delay.as_nanos()),
-        WorkAnswer::Term => (&pull::TERM, 0),
-        WorkAnswer::InProgress => (&pull::IN_PROGRESS, 0),
+        WorkAnswer::Ack => (&pull::ACK, None),
+        WorkAnswer::Nak => (&pull::NAK, None),
+        WorkAnswer::NakLater(delay) => (&pull::NAK_LATER, Some(wait(delay))),
+        WorkAnswer::Term => (&pull::TERM, None),
+        WorkAnswer::InProgress => (&pull::IN_PROGRESS, None),
     };
-    let mut code = consumer_call(&pull::WORK, stream, consumer);
-    code.answer = Some(answer);
-    if delay > 0 {
-        code.values.push(("delay", CallValue::Span(i64::try_from(delay).unwrap_or(i64::MAX))));
-        code.values.push(("millis", number(delay / 1_000_000)));
+    Code {
+        answer: Some(answer),
+        ..consumer_call(&pull::WORK, stream, consumer).with("delay", delay)
     }
-    code
 }
 
-/// Returns the code that publishes a stored message, unless it is too long to be shown.
+/// Returns the code that publishes a stored message, unless it is too long to be shown, or is no text.
 pub fn stored(message: &StoredMessage) -> Option<Code> {
     if message.payload.len() >= PAYLOAD_LIMIT {
         return None;
     }
     let headers = message.headers.iter().flat_map(Headers::iter);
-    let draft = Draft {
-        subject: message.subject.to_string(),
-        headers: headers.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
-        text: String::from_utf8_lossy(&message.payload).into_owned(),
-        ..Draft::default()
-    };
-    Some(publish(&draft, PublishKind::JetStream))
+    let headers = headers.map(|(name, value)| (name.to_owned(), text(value))).collect();
+    let values = vec![
+        ("subject", text(&message.subject)),
+        ("value", payload(str::from_utf8(&message.payload).ok()?)),
+    ];
+    let has_headers = message.headers.is_some();
+    let call = if has_headers { &core::PUBLISH_WITH_HEADERS } else { &core::PUBLISH };
+    Some(with_headers(Code::new(call, values), headers))
 }
 
-/// Returns the last message that any client published on a matching subject.
-fn published(world: &World, pattern: &str) -> Option<Draft> {
-    let mut last: Option<(Time, &Draft)> = None;
+/// Returns the code for the last message that any client published on a matching subject.
+fn published(world: &World, pattern: &str) -> Option<Code> {
+    let mut last: Option<(Time, &Draft, u32, PublishKind)> = None;
     for (_, _, client) in world.clients() {
         for (_, op) in client.ops() {
-            let (ClientCall::Publish { message, .. } | ClientCall::JsPublish { message, .. }) =
-                &*op.call
-            else {
-                continue;
+            let (message, count, kind) = match &*op.call {
+                ClientCall::Publish { message, count } => (message, *count, PublishKind::Core),
+                ClientCall::JsPublish { message, count, .. } => {
+                    (message, *count, PublishKind::JetStream)
+                }
+                _ => continue,
             };
-            if matches(pattern, &message.subject) && last.is_none_or(|(at, _)| op.started >= at) {
-                last = Some((op.started, message));
+            if matches(pattern, &message.subject) && last.is_none_or(|(at, ..)| op.started >= at) {
+                last = Some((op.started, message, count, kind));
             }
         }
     }
-    last.map(|(_, draft)| first_message(draft))
-}
-
-/// Returns the first message of a call that numbers its messages.
-pub(super) fn first_message(draft: &Draft) -> Draft {
-    let mut first = draft.clone();
-    let headers = first.headers.iter_mut().map(|(_, value)| value);
-    for text in [&mut first.subject, &mut first.text].into_iter().chain(headers) {
-        *text = text.replace("{{Count}}", "1");
+    let (_, draft, count, kind) = last?;
+    let mut draft = draft.clone();
+    let headers = draft.headers.iter_mut().map(|(_, value)| value);
+    for text in [&mut draft.subject, &mut draft.text].into_iter().chain(headers) {
+        *text = text.replace("{{Count}}", &count.to_string());
     }
-    first
+    Some(publish(&draft, 1, kind))
 }
 
 /// The way in which a message is published.
@@ -287,23 +215,39 @@ pub(super) enum PublishKind {
     JetStream,
 }
 
-/// Returns the code that publishes a message.
-pub(super) fn publish(draft: &Draft, kind: PublishKind) -> Code {
+/// Returns the code that publishes `count` messages.
+pub(super) fn publish(draft: &Draft, count: u32, kind: PublishKind) -> Code {
     let call = match (kind, draft.headers.is_empty()) {
         (PublishKind::JetStream, true) => &core::PUBLISH,
         (PublishKind::JetStream, false) => &core::PUBLISH_WITH_HEADERS,
         (PublishKind::Core, true) => &core::PUBLISH_TO_ANYONE,
         (PublishKind::Core, false) => &core::PUBLISH_TO_ANYONE_WITH_HEADERS,
     };
-    let mut code = sent(call, draft);
-    code.values.push(("headers", CallValue::Headers(draft.headers.clone())));
-    code
+    // The ack of a stream needs the reply subject.
+    let reply = draft.reply.as_deref().filter(|_| kind == PublishKind::Core);
+    sent(call, draft, count)
+        .with_setting("reply", reply.map(text))
+        .with("messages", (count > 1).then(|| number(count.into())))
+        .with("end", Some(number(u64::from(count) + 1)))
 }
 
-/// Returns a call that sends a message.
-pub(super) fn sent(call: &'static Call, draft: &Draft) -> Code {
-    let payload = CallValue::Payload(draft.text.clone());
-    Code::new(call, vec![("subject", text(&draft.subject)), ("value", payload)])
+/// Returns a call that sends `count` messages.
+pub(super) fn sent(call: &'static Call, draft: &Draft, count: u32) -> Code {
+    let filled = |text: &str| Template::of_call(text, count, 0).into_text();
+    let values = vec![
+        ("subject", filled(&draft.subject)),
+        ("value", Template::of_call(&draft.text, count, draft.padding).into_payload()),
+    ];
+    let headers = draft.headers.iter().map(|(name, value)| (name.clone(), filled(value)));
+    with_headers(Code::new(call, values), headers.collect())
+}
+
+fn with_headers(code: Code, headers: Vec<(String, CallValue)>) -> Code {
+    // nats-py takes a dictionary, with one value for each name.
+    let is_unique =
+        headers.iter().map(|(name, _)| name).collect::<BTreeSet<_>>().len() == headers.len();
+    code.only_where(|language| is_unique || language != Language::Python)
+        .with("headers", (!headers.is_empty()).then_some(CallValue::Headers(headers)))
 }
 
 /// Returns an operation on a key of a bucket; nothing if it needs a value and the key never had one.
@@ -316,7 +260,7 @@ fn key_call(bucket: &str, key: &str, call: KeyCall, store: &MessageStore) -> Opt
         KeyCall::GetRevision(revision) => Some(revision),
         _ => None,
     };
-    Some(key_code(bucket, key, call, value, revision))
+    Some(key_code(bucket, key, call, &value, revision))
 }
 
 /// Returns an operation on a key with this value.
@@ -324,7 +268,7 @@ pub(super) fn key_code(
     bucket: &str,
     key: &str,
     call: KeyCall,
-    value: String,
+    value: &str,
     revision: Option<u64>,
 ) -> Code {
     let call = match call {
@@ -338,21 +282,26 @@ pub(super) fn key_code(
         KeyCall::Watch => &kv::WATCH,
         KeyCall::Keys => &kv::KEYS,
     };
-    let values =
-        vec![("bucket", text(bucket)), ("key", text(key)), ("value", CallValue::Payload(value))];
+    let values = vec![("bucket", text(bucket)), ("key", text(key)), ("value", payload(value))];
     // Without a revision, a watch begins with the current values.
-    let current = revision.is_none().then_some(CallValue::Nothing);
-    Code::new(call, values).with("revision", revision.map(number)).with("current", current)
+    let code = Code::new(call, values).when("current", revision.is_none()).when("all", true);
+    if *call == kv::UPDATE {
+        // nats.js refuses revision 0.
+        let revision = revision.unwrap_or(0);
+        let is_able = |language| revision > 0 || language != Language::JavaScript;
+        return code.with("revision", Some(number(revision))).only_where(is_able);
+    }
+    code.with_setting("revision", revision.map(number))
 }
 
-/// Returns the last value put on this subject, even if it was deleted later.
+/// Returns the last value put on this subject, even if it was deleted later, if it is a text.
 fn last_value(store: &MessageStore, subject: &str) -> Option<String> {
     let is_value = |message: &&Arc<StoredMessage>| {
         message.header("KV-Operation").is_none() && message.header("Nats-Marker-Reason").is_none()
     };
     let mut values = store.iter_back_from(u64::MAX).filter(|message| *message.subject == *subject);
     let last = values.find(is_value)?;
-    Some(String::from_utf8_lossy(&last.payload).into_owned())
+    str::from_utf8(&last.payload).ok().map(str::to_owned)
 }
 
 /// Returns what an object was put with.
@@ -399,13 +348,14 @@ fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
         lists.entry(name.clone()).or_default().push(value.clone());
     }
     let chunk = meta.max_chunk_size.filter(|size| ![0, CHUNK_SIZE].contains(size));
+    let headers = meta.headers.iter().map(|(name, value)| (name.clone(), text(value)));
     let has_headers = !lists.is_empty();
     let plain_value_count = code.values.len();
     let code = code
         .with("description", meta.description.as_deref().filter(|own| !own.is_empty()).map(text))
-        .with("headers", has_headers.then(|| CallValue::Headers(meta.headers.clone())))
+        .with("headers", has_headers.then(|| CallValue::Headers(headers.collect())))
         .with("lists", has_headers.then_some(CallValue::Lists(lists)))
-        .with(
+        .with_setting(
             "metadata",
             (!meta.metadata.is_empty()).then(|| CallValue::Pairs(meta.metadata.clone())),
         )
@@ -418,7 +368,6 @@ fn with_meta(code: Code, meta: &ObjectMeta) -> Code {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Language;
     use windtunnel_engine::jetstream::store::Ttl;
     use windtunnel_engine::nats::api::Storage;
 

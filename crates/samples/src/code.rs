@@ -2,11 +2,12 @@
 
 use windtunnel_engine::world::{ClusterId, World};
 
-use super::calls::core::ROUND_TRIP;
-use super::calls::{Call, Cells, optional_part_names, with_optional_parts};
+use super::calls::core::{LOOP, ROUND_TRIP};
+use super::calls::{Call, Cells, api, with_optional_parts};
 use super::imports::imports;
 use super::language::Language;
 use super::layout::{Layout, Line, Literals, WIDTH, command, parse};
+use super::mirrors;
 use super::notes::{NOTES, Note};
 use super::shell;
 use super::value::{Assignment, CallValue, Field};
@@ -27,6 +28,10 @@ pub struct Code {
     /// The JetStream domain that the CLI has to name.
     pub(super) domain: Option<String>,
     pub(super) values: Vec<(&'static str, CallValue)>,
+    /// The languages in which this call would leave out a setting.
+    pub(super) unable: Vec<Language>,
+    /// The lower-level call that does the same, for those languages.
+    pub(super) lower: Option<Box<Self>>,
 }
 
 /// Code that is being written.
@@ -40,14 +45,60 @@ struct SourceText {
 
 impl Code {
     pub(super) fn new(call: &'static Call, values: Vec<(&'static str, CallValue)>) -> Self {
-        Self { call, answer: None, is_only_answer: false, region: None, domain: None, values }
+        Self {
+            call,
+            answer: None,
+            is_only_answer: false,
+            region: None,
+            domain: None,
+            values,
+            unable: Vec::new(),
+            lower: None,
+        }
     }
 
-    /// Adds the comment "The first of N messages" if `count` is more than one.
+    /// Returns the call with a lower-level one, for the languages that have no form of it so far.
     #[must_use]
-    pub(super) fn repeated(mut self, count: u32) -> Self {
-        if count > 1 {
-            self.values.push(("messages", CallValue::Number(count.into())));
+    pub(super) fn or_else(mut self, lower: Self) -> Self {
+        self.lower = Some(Box::new(match self.lower.take() {
+            Some(next) => next.or_else(lower),
+            None => lower,
+        }));
+        self
+    }
+
+    /// Returns the call for only some languages.
+    #[must_use]
+    pub(super) fn only_where(mut self, is_able: impl Fn(Language) -> bool) -> Self {
+        self.unable.extend(Language::ALL.into_iter().filter(|language| !is_able(*language)));
+        self
+    }
+
+    /// Returns the call with an optional setting. If it is given, only the languages whose cells have a part
+    /// with its name keep this call.
+    #[must_use]
+    pub(super) fn with_setting(self, name: &'static str, value: Option<CallValue>) -> Self {
+        let (cells, part) = (&self.call.cells, format!("~{name}:"));
+        let is_able = |language| value.is_none() || cells.for_language(language).contains(&part);
+        self.only_where(is_able).with(name, value)
+    }
+
+    /// Returns the call with the optional parts of this name, if a condition holds.
+    #[must_use]
+    pub(super) fn when(self, name: &'static str, holds: bool) -> Self {
+        self.with(name, holds.then_some(CallValue::Nothing))
+    }
+
+    /// Returns the call as one that names a JetStream domain.
+    #[must_use]
+    pub(super) fn in_domain(mut self, domain: Option<&str>) -> Self {
+        self.lower = self.lower.map(|lower| Box::new(lower.in_domain(domain)));
+        self.domain = domain.map(str::to_owned);
+        if *self.call == api::REQUEST
+            && let Some(domain) = domain
+            && let Some((_, CallValue::Text(subject))) = self.values.first_mut()
+        {
+            *subject = subject.replacen("$JS.", &format!("$JS.{domain}."), 1);
         }
         self
     }
@@ -59,7 +110,8 @@ impl Code {
         self
     }
 
-    /// Records the cluster in which the call is made, if the world has several.
+    /// Records the cluster in which the call is made, if the world has several. That also decides whether
+    /// its bucket is a mirror.
     #[must_use]
     pub(super) fn in_cluster(self, world: &World, cluster: Option<ClusterId>) -> Self {
         let topology = world.topology();
@@ -68,12 +120,34 @@ impl Code {
         } else {
             None
         };
-        Self { region: found.map(|cluster| cluster.name.clone()), ..self }
+        let bucket = self.value("bucket").map(CallValue::argument).unwrap_or_default();
+        let unable = mirrors::unable(self.call, &bucket, world, cluster);
+        let code = Self { region: found.map(|cluster| cluster.name.clone()), ..self };
+        code.only_where(|language| !unable.contains(&language))
     }
 
     /// Returns its title: "Put a value".
     pub fn title(&self) -> &'static str {
         self.call.title
+    }
+
+    /// Returns the title of the call that a language makes for it, which can be a lower-level one. Returns
+    /// `None` if there is no sample in this language: its texts are then only a comment that says so.
+    pub fn title_in(&self, language: Language) -> Option<&'static str> {
+        self.form(language).map(Self::title)
+    }
+
+    /// Returns the highest-level call with which a language does all that this one does.
+    fn form(&self, language: Language) -> Option<&Self> {
+        let template = self.call.cells.for_language(language);
+        let is_writable = |(name, value): &(&str, CallValue)| {
+            !template.contains(&format!("${name}")) || value.is_writable(language)
+        };
+        let is_able = !template.is_empty()
+            && !self.unable.contains(&language)
+            && self.answer.is_none_or(|answer| !answer.for_language(language).is_empty())
+            && self.values.iter().all(is_writable);
+        if is_able { Some(self) } else { self.lower.as_deref()?.form(language) }
     }
 
     /// Returns the region where it is made, if the world has several.
@@ -88,25 +162,22 @@ impl Code {
 
     /// Returns the call in a language, in lines of this width if possible.
     pub fn text_within(&self, language: Language, width: usize) -> String {
-        match language {
-            Language::Cli => self.command(width),
-            _ => self.body(language, width).full,
+        match self.form(language) {
+            None => no_sample(language),
+            Some(form) if language == Language::Cli => form.command(width),
+            Some(form) => form.body(language, width).full,
         }
     }
 
     /// Returns the call in a language, without the lines that open the bucket or store and print the result.
     pub fn brief_text(&self, language: Language, width: usize) -> String {
-        if language == Language::Cli {
-            return self.command(width);
-        }
-        let mut out =
-            SourceText { full: self.omission_comments(language), ..SourceText::default() };
-        self.write(
-            &Layout { language, max_width: width },
-            if self.is_only_answer { "$answer" } else { self.call.cells.for_language(language) },
-            "",
-            &mut out,
-        );
+        let Some(form) = self.form(language).filter(|_| language != Language::Cli) else {
+            return self.text_within(language, width);
+        };
+        let template =
+            if form.is_only_answer { "$answer".to_owned() } else { form.template(language) };
+        let mut out = SourceText::default();
+        form.write(&Layout { language, max_width: width }, &template, "", &mut out);
         let print = language.print_function();
         let mut lines: Vec<&str> = out.full.lines().collect();
         lines.pop_if(|last| last.starts_with(print));
@@ -115,12 +186,12 @@ impl Code {
 
     /// Returns a program that makes the call and runs as it is.
     pub fn program(&self, language: Language) -> String {
-        let mut body = match language {
-            Language::Cli => SourceText { full: self.command(WIDTH), ..SourceText::default() },
-            _ => self.body(language, WIDTH),
+        let Some(form) = self.form(language).filter(|_| language != Language::Cli) else {
+            return self.text(language);
         };
-        if !self.call.success_message.is_empty() && language != Language::Cli {
-            let print = language.print(self.call.success_message);
+        let mut body = form.body(language, WIDTH);
+        if !form.call.success_message.is_empty() {
+            let print = language.print(form.call.success_message);
             body.without_strings.push_str(&print);
             body.full.push_str(&format!("{print}\n"));
         }
@@ -165,13 +236,13 @@ impl Code {
 
     /// Returns the notes on wrong forms of this call that tutorials often show.
     pub fn notes(&self, language: Language) -> impl Iterator<Item = &'static Note> {
-        let call = self.call;
+        let call = self.form(language).map(|form| form.call);
         // A stream without an origin cannot get its origin wrong.
         const ORIGIN: &str = "StreamSource";
         let has_origin = self.text(Language::Python).contains(ORIGIN);
         NOTES.iter().filter(move |note| {
             language == Language::Python
-                && note.call == call
+                && Some(note.call) == call
                 && (has_origin || !note.right.contains(ORIGIN))
         })
     }
@@ -179,19 +250,28 @@ impl Code {
     /// Returns the code of the call, with the lines that open its bucket or store.
     fn body(&self, language: Language, width: usize) -> SourceText {
         let layout = Layout { language, max_width: width };
-        let mut out =
-            SourceText { full: self.omission_comments(language), ..SourceText::default() };
+        let mut out = SourceText::default();
         if let Some(opens) = self.call.opens {
             self.write(&layout, opens.for_language(language), "", &mut out);
         }
-        self.write(&layout, self.call.cells.for_language(language), "", &mut out);
+        self.write(&layout, &self.template(language), "", &mut out);
         out
+    }
+
+    /// Returns the template of the call, within a loop if it publishes several messages.
+    fn template(&self, language: Language) -> String {
+        let template = self.with_optional_parts(self.call.cells.for_language(language));
+        if self.value("messages").is_none() {
+            return template;
+        }
+        let end = if language == Language::Python { "" } else { "\n}" };
+        format!("{}\n\t{}{end}", LOOP.for_language(language), template.replace('\n', "\n\t"))
     }
 
     /// Appends a template to `out`, with and without its string literals.
     fn write(&self, layout: &Layout, template: &str, indent: &str, out: &mut SourceText) {
         let language = layout.language;
-        for line in self.with_optional_parts(template).lines() {
+        for line in self.with_optional_parts(template).replace("    ", "\t").lines() {
             let inner = line.trim_start_matches('\t');
             let indent = format!("{indent}{}", language.indent().repeat(line.len() - inner.len()));
             if inner == "$answer" {
@@ -236,7 +316,7 @@ impl Code {
 
     /// Returns the items for which `$name` stands in a template.
     fn expand_placeholder(&self, name: &str, language: Language) -> Vec<Line> {
-        match (name, self.value("fields")) {
+        match (name, self.value(name)) {
             ("changes", Some(CallValue::Fields(fields))) => {
                 let terminator = if language == Language::Rust { ";" } else { "" };
                 let syntax = Assignment { prefix: "config.", operator: " = ", terminator };
@@ -247,52 +327,11 @@ impl Code {
         }
     }
 
-    /// Returns comments that name what this language leaves out.
-    fn omission_comments(&self, language: Language) -> String {
-        let flags = if language == Language::Cli { self.value("flags") } else { None };
-        let mut names = Vec::new();
-        let mut comments = String::new();
-        if let Some(options) = flags.or_else(|| self.value("fields")) {
-            options.add_missing(language, &mut names);
-        }
-        let template = self.call.cells.for_language(language);
-        for name in optional_part_names(self.call.cells.for_language(Language::Cli)) {
-            // The client libraries always take the name of an object apart from its file.
-            let is_covered = name == "renamed" || template.contains(&["~", name, ":"].concat());
-            if self.value(name).is_some() && !is_covered {
-                names.push(name);
-            }
-        }
-        // The CLI's template has no `~metadata:` part, so the loop above misses it.
-        if self.value("metadata").is_some() && !template.contains("~metadata:") {
-            names.push("metadata");
-        }
-        if language == Language::Cli
-            && self.values.iter().any(|(_, value)| value.argument().contains('\0'))
-        {
-            names.push("the data from a NUL byte on, which no argument can hold");
-        }
-        for name in names {
-            // The name of an unknown option comes from a request.
-            let name = shell::comment_text(name);
-            comments.push_str(&[language.comment(), " Not included: ", &name, "\n"].concat());
-        }
-        if let Some(CallValue::Number(count)) = self.value("messages") {
-            comments.push_str(&format!("{} The first of {count} messages.\n", language.comment()));
-        }
-        comments
-    }
-
     /// Returns the call for the `nats` CLI, in lines of this width if possible.
     fn command(&self, width: usize) -> String {
-        let mut text = self.omission_comments(Language::Cli);
-        let template = self.call.cells.for_language(Language::Cli);
-        for line in self.with_optional_parts(template).lines() {
-            if line.starts_with('#') {
-                text.push_str(line);
-            } else {
-                text.push_str(&command(&self.unbreakable_chunks(line), width));
-            }
+        let mut text = String::new();
+        for line in self.with_optional_parts(self.call.cells.cli).lines() {
+            text.push_str(&command(&self.unbreakable_chunks(line), width));
             text.push('\n');
         }
         text
@@ -316,10 +355,8 @@ impl Code {
                 chunks.extend(flags);
                 continue;
             }
-            let mut argument = value.argument();
-            if takes_templates {
-                argument = shell::escape_template(&argument);
-            }
+            let is_template = takes_templates && word != "$reply";
+            let argument = if is_template { value.template_argument() } else { value.argument() };
             if follows_flag && let Some(flag) = chunks.last_mut() {
                 *flag = shell::flag(flag, &argument);
             } else if shell::looks_like_option(&argument) || !after_double_dash.is_empty() {
@@ -329,7 +366,10 @@ impl Code {
                 push_word(&mut chunks, shell::quote(&argument));
             }
         }
-        chunks.extend(self.domain.as_ref().map(|domain| shell::flag("--js-domain", domain)));
+        // A request has the domain in its subject.
+        if let Some(domain) = self.domain.as_ref().filter(|_| *self.call != api::REQUEST) {
+            chunks.push(shell::flag("--js-domain", domain));
+        }
         if !after_double_dash.is_empty() {
             chunks.push(after_double_dash);
         }
@@ -345,6 +385,14 @@ impl Code {
             None => word.to_owned(),
         }
     }
+}
+
+/// Returns the comment that stands in the place of a sample.
+fn no_sample(language: Language) -> String {
+    let (comment, client) = (language.comment(), language.client());
+    format!(
+        "{comment} There is no sample: {client}\n{comment} has no call that does all of this.\n"
+    )
 }
 
 /// Appends a word to the last chunk of a command. A flag begins a new chunk.

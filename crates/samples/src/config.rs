@@ -1,14 +1,16 @@
 //! The configurations of streams, consumers, buckets and stores as options. Code that creates a thing has the
 //! options that differ from the defaults; code that changes it has those that differ from before. An option
-//! without a name in a language is named in a comment of the code.
+//! without a row is kept as unknown, so that no language can write it.
 //!
 //! The options are read from the JSON of a configuration, so that a request and a stream are shown alike.
+
+use std::collections::BTreeSet;
 
 use serde_json::Value;
 
 use super::Language;
-use super::layout::folded;
-use super::options::{EXTERNAL, SOURCE, TRANSFORM, Table, UNNAMED};
+use super::json;
+use super::options::{EXTERNAL, PLACEMENT, REPUBLISH, SOURCE, TRANSFORM, Table, UNNAMED};
 use super::row::{CliForm, ConfigOption};
 use super::shell;
 use super::value::{CallValue, Field, SPANS, TEXTS};
@@ -17,7 +19,13 @@ use super::words::ENUMERATIONS;
 /// The default time for which a stream remembers message IDs, in nanoseconds.
 const DEFAULT_DUPLICATE_WINDOW: i64 = 120_000_000_000;
 
-fn is_empty(value: &Value) -> bool {
+/// Returns the duplicate window of a stream that does not choose one, if it gets any.
+pub(super) fn default_window(config: &Value) -> i64 {
+    let age = config["max_age"].as_i64().filter(|age| *age > 0);
+    age.unwrap_or(DEFAULT_DUPLICATE_WINDOW).min(DEFAULT_DUPLICATE_WINDOW)
+}
+
+pub(super) fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,
         Value::Bool(is_on) => !is_on,
@@ -34,13 +42,9 @@ fn differs_from_default(option: &ConfigOption, config: &Value) -> bool {
     match option.key {
         // The backoff replaces the ack wait.
         "ack_wait" => !is_empty(value) && is_empty(&config["backoff"]),
-        "duplicate_window" => {
-            let age = config["max_age"].as_i64().filter(|age| *age > 0);
-            !is_empty(value)
-                && value.as_i64()
-                    != Some(age.unwrap_or(DEFAULT_DUPLICATE_WINDOW).min(DEFAULT_DUPLICATE_WINDOW))
-        }
-        _ if option.is_always_shown => !value.is_null(),
+        // No limit is not the default.
+        "max_ack_pending" if value.as_i64().is_some_and(|limit| limit < 0) => true,
+        _ if option.is_always_shown => true,
         _ => !is_empty(value) && Some(value.to_string().trim_matches('"')) != option.default,
     }
 }
@@ -50,7 +54,7 @@ fn value_or_default(option: &ConfigOption, config: &Value) -> Value {
     let value = &config[option.key];
     match option.default {
         Some(default) if value.is_null() => {
-            default.parse::<i64>().map_or_else(|_| Value::from(default), Value::from)
+            serde_json::from_str(default).unwrap_or_else(|_| Value::from(default))
         }
         _ => value.clone(),
     }
@@ -85,11 +89,14 @@ pub(super) fn options(table: &Table, now: &Value, was: Option<&Value>) -> Vec<Fi
     let is_known = |key: &str| {
         table.rows.iter().any(|option| option.key == key) || table.unshown_fields.contains(&key)
     };
-    for (key, value) in now.as_object().into_iter().flatten() {
-        let is_default =
-            is_empty(value) || matches!(value.as_str(), Some("none" | "instant" | "default"));
-        let is_new = was.is_none_or(|was| is_changed(&was[key], value));
-        if !is_known(key) && !is_default && is_new {
+    let is_default = |value: &Value| {
+        is_empty(value) || matches!(value.as_str(), Some("none" | "instant" | "default"))
+    };
+    let configs = [Some(now), was].into_iter().flatten().filter_map(Value::as_object);
+    for key in configs.flat_map(|config| config.keys()).collect::<BTreeSet<_>>() {
+        let old = was.map_or(&Value::Null, |was| &was[key]);
+        let is_same = now[key] == *old || is_default(&now[key]) && is_default(old);
+        if !is_known(key) && !is_same {
             fields.push(Field { option: &UNNAMED, value: CallValue::UnknownOption(key.clone()) });
         }
     }
@@ -101,10 +108,21 @@ pub(super) fn value(option: &ConfigOption, json: &Value) -> CallValue {
     let nested = match option.key {
         "mirror" | "sources" => &SOURCE,
         "external" => &EXTERNAL,
+        "placement" => &PLACEMENT,
+        "republish" => &REPUBLISH,
         _ => &TRANSFORM,
     };
     match json {
+        // The clients have no common way to remove all metadata.
+        Value::Null if option.key == "metadata" => CallValue::UnknownOption(option.key.to_owned()),
         Value::Null => CallValue::Nothing,
+        Value::Object(pairs) if option.key == "metadata" => {
+            let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+            CallValue::Map(pairs.iter().map(|(name, value)| (name.clone(), text(value))).collect())
+        }
+        Value::String(word) if option.is_switch => {
+            CallValue::Flag(Some(word.as_str()) != option.default)
+        }
         Value::Bool(is_on) => CallValue::Flag(*is_on),
         Value::Number(number) => {
             let number = number.as_i64().unwrap_or(i64::MAX);
@@ -112,7 +130,7 @@ pub(super) fn value(option: &ConfigOption, json: &Value) -> CallValue {
                 CallValue::Span(number.max(0))
             } else {
                 // Zero means no limit, too.
-                CallValue::Number(if number > 0 { number } else { -1 })
+                CallValue::Number(if number == 0 && option.is_limit { -1 } else { number })
             }
         }
         Value::String(text) => word(option, text).unwrap_or_else(|| CallValue::Text(text.clone())),
@@ -131,11 +149,13 @@ pub(super) fn value(option: &ConfigOption, json: &Value) -> CallValue {
     }
 }
 
-/// Returns a text as one of the words that an option takes, if it is one.
+/// Returns a text as one of the words that an option takes, if it takes words.
 fn word(option: &ConfigOption, text: &str) -> Option<CallValue> {
     let enumeration = ENUMERATIONS.iter().find(|it| it.key == option.key)?;
-    let word = enumeration.words.iter().find(|word| word.json == text)?;
-    Some(CallValue::Word { prefix: &enumeration.prefix, word })
+    Some(match enumeration.words.iter().find(|word| word.json == text) {
+        Some(word) => CallValue::Word { prefix: &enumeration.prefix, word },
+        None => CallValue::UnknownOption(option.key.to_owned()),
+    })
 }
 
 /// Returns the CLI's flags for a mirror or source: that of a stream as JSON, that of a bucket by its name.
@@ -153,9 +173,5 @@ fn origin_flags(option: &ConfigOption, origin: &Value) -> String {
     }
     // The server writes `deliver` even if it is empty, so it is removed here.
     let json = origin.to_string().replace(",\"deliver\":\"\"", "");
-    let lines = folded(&json);
-    if json.contains(shell::needs_escape) || serde_json::from_str::<Value>(&lines).is_err() {
-        return shell::flag(&flag, &json);
-    }
-    format!("{flag} {}", shell::single_quote(&lines))
+    format!("{flag} {}", json::word(&json))
 }

@@ -30,26 +30,55 @@ struct Module {
     imports: &'static [Import],
 }
 
+const PYTHON_MODULES: &[Import] = &[
+    import("asyncio").always(),
+    import("itertools"),
+    import("json").used_as("json."),
+    import("random").used_as("random."),
+    import("time").used_as("time.monotonic"),
+];
+
+const PYTHON_STANDARD_LIBRARY: &[Module] = &[Module {
+    path: "datetime",
+    imports: &[import("datetime"), import("timedelta"), import("timezone")],
+}];
+
 const PYTHON: &[Module] = &[
     Module {
         path: "nats.js.api",
         imports: &[
+            import("ConsumerConfig"),
             import("ExternalStream"),
             import("ObjectMeta"),
             import("ObjectMetaOptions"),
+            import("Placement"),
+            import("RePublish"),
             import("StreamSource"),
             import("SubjectTransform"),
         ],
     },
-    Module { path: "nats.js.errors", imports: &[import("KeyWrongLastSequenceError")] },
+    Module {
+        path: "nats.js.errors",
+        imports: &[
+            import("APIError"),
+            import("KeyNotFoundError"),
+            import("KeyWrongLastSequenceError"),
+            import("NoStreamResponseError"),
+            import("NotFoundError"),
+        ],
+    },
 ];
 
 const GO_STANDARD_LIBRARY: &[Import] = &[
     import("context").always(),
+    import("encoding/json").used_as("json."),
     import("errors").used_as("errors."),
     import("fmt").used_as("fmt."),
     import("log").always(),
+    import("math/rand/v2").used_as("rand."),
     import("os").used_as("os."),
+    import("strconv").used_as("strconv."),
+    import("strings").used_as("strings."),
     import("time").used_as("time."),
 ];
 
@@ -63,6 +92,7 @@ const JAVASCRIPT: &[Module] = &[
         path: "@nats-io/transport-node",
         imports: &[
             import("connect").always(),
+            import("delay").used_as("delay("),
             import("headers").used_as("headers("),
             import("nanos").used_as("nanos("),
         ],
@@ -86,7 +116,8 @@ const JAVASCRIPT: &[Module] = &[
 ];
 
 const RUST: &[Module] = &[
-    Module { path: "std::time", imports: &[import("Duration")] },
+    Module { path: "std::time", imports: &[import("Duration"), import("SystemTime")] },
+    Module { path: "async_nats", imports: &[import("Request").used_as("Request::")] },
     Module {
         path: "async_nats::jetstream",
         imports: &[
@@ -101,6 +132,13 @@ const RUST: &[Module] = &[
         path: "async_nats::jetstream::consumer",
         imports: &[import("PullConsumer"), import("pull").used_as("pull::")],
     },
+    Module { path: "async_nats::jetstream::context", imports: &[import("PublishErrorKind")] },
+    Module { path: "async_nats::jetstream::message", imports: &[import("PublishMessage")] },
+    Module { path: "serde_json", imports: &[import("Value"), import("json").used_as("json!")] },
+    Module {
+        path: "tokio::time",
+        imports: &[import("Instant"), import("sleep").used_as("sleep("), import("sleep_until")],
+    },
     Module {
         path: "futures_util",
         imports: &[
@@ -114,7 +152,10 @@ const RUST: &[Module] = &[
 pub(super) fn imports(language: Language, code: &str) -> String {
     match language {
         Language::Python => {
-            statements(PYTHON, code, |path, names| format!("from {path} import {names}\n"))
+            let from = |path: &str, names: &str| format!("from {path} import {names}\n");
+            let modules = used_names(PYTHON_MODULES, code).join("\nimport ");
+            let standard = statements(PYTHON_STANDARD_LIBRARY, code, from);
+            format!("import {modules}\n{standard}\nimport nats\n{}", statements(PYTHON, code, from))
         }
         Language::Go => [go_group(GO_STANDARD_LIBRARY, code), go_group(GO_CLIENT, code)].join("\n"),
         Language::JavaScript => statements(JAVASCRIPT, code, |path, names| {
@@ -169,10 +210,10 @@ mod tests {
 
     #[test]
     fn a_program_imports_what_it_uses() {
-        assert_eq!(imports(Language::Python, "js.publish()"), "");
+        assert_eq!(imports(Language::Python, "js.publish()"), "import asyncio\n\nimport nats\n");
         assert_eq!(
             imports(Language::Python, "StreamSource(external=ExternalStream())"),
-            "from nats.js.api import ExternalStream, StreamSource\n"
+            "import asyncio\n\nimport nats\nfrom nats.js.api import ExternalStream, StreamSource\n"
         );
         assert_eq!(
             imports(Language::Go, "fmt.Println()"),

@@ -53,6 +53,17 @@ impl Language {
         }
     }
 
+    /// Returns the name of its client, within a sentence.
+    pub(super) const fn client(self) -> &'static str {
+        match self {
+            Self::Python => "nats-py",
+            Self::Go => "nats.go",
+            Self::JavaScript => "nats.js",
+            Self::Rust => "async-nats",
+            Self::Cli => "the CLI",
+        }
+    }
+
     /// Returns a level of indentation.
     pub(super) const fn indent(self) -> &'static str {
         match self {
@@ -116,9 +127,6 @@ pub(super) struct SetupLine {
 }
 
 const PYTHON: &str = r#"# pip install nats-py
-import asyncio
-
-import nats
 $imports
 
 
@@ -164,7 +172,7 @@ $body
 await nc.drain();
 "#;
 
-const RUST: &str = r#"// cargo add async-nats futures-util tokio --features tokio/full
+const RUST: &str = r#"// cargo add async-nats futures-util rand serde_json tokio --features tokio/full
 $imports
 
 #[tokio::main]

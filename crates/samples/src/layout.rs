@@ -3,6 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::Language;
+use super::shell::needs_escape;
 
 /// The width at which lines are broken beside a lesson, if possible.
 pub(super) const WIDTH: usize = 60;
@@ -43,6 +44,36 @@ pub(super) fn group(opening: &str, items: Vec<Line>) -> Line {
     }
     line.push(Piece::Group(bracket, items, closing(bracket)));
     line
+}
+
+/// Returns a text as a string literal. If the text contains double quotes, it gets other delimiters where
+/// possible, which is easier to read than escapes.
+pub(super) fn string_literal(language: Language, text: &str) -> String {
+    let suits_other_quotes =
+        text.contains('"') && !text.contains(|c: char| c == '\\' || needs_escape(c));
+    let (open, close) = match language {
+        Language::Go => ("`", "`"),
+        Language::Rust => ("r#\"", "\"#"),
+        Language::Python | Language::JavaScript | Language::Cli => ("'", "'"),
+    };
+    if suits_other_quotes && !text.contains(close) {
+        return format!("{open}{text}{close}");
+    }
+    let mut literal = String::from("\"");
+    for letter in text.chars() {
+        match letter {
+            '"' => literal.push_str("\\\""),
+            '\\' => literal.push_str("\\\\"),
+            '\n' => literal.push_str("\\n"),
+            '\0'..' ' | '\u{7f}' => literal.push_str(&format!("\\x{:02x}", letter as u32)),
+            _ if needs_escape(letter) && language == Language::Rust => {
+                literal.extend(letter.escape_unicode())
+            }
+            _ if needs_escape(letter) => literal.push_str(&format!("\\u{:04x}", letter as u32)),
+            other => literal.push(other),
+        }
+    }
+    literal + "\""
 }
 
 /// Parses a line of a template. A line that consists of a name with several values becomes several lines.

@@ -163,5 +163,5 @@ pub static NOTES: [Note; 22] = [
         reason: "queue and durable must have the same name",
     },
     source_domain(&stream::CREATE),
-    source_domain(&stream::UPDATE_SOURCES),
+    source_domain(&stream::UPDATE),
 ];

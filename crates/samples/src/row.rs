@@ -10,7 +10,7 @@ pub(super) enum Name {
     Known(&'static str),
     /// The language does not need the option.
     Unneeded,
-    /// The language lacks the option, so a "Not included" comment names it.
+    /// The language lacks the option, so it gets a lower-level call.
     Missing,
 }
 
@@ -35,6 +35,16 @@ pub(super) enum CliForm {
     FlagPerField,
 }
 
+/// The changes of an option for which the CLI's `edit` has a flag.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum CliEdit {
+    Any,
+    /// It ignores an empty value.
+    SetOnly,
+    RemoveOnly,
+    Never,
+}
+
 /// An option of a configuration.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct ConfigOption {
@@ -49,6 +59,11 @@ pub(super) struct ConfigOption {
     pub(super) is_duration: bool,
     /// True if JavaScript takes the duration in milliseconds.
     pub(super) is_millis_in_javascript: bool,
+    /// True if -1 removes it, and not 0.
+    pub(super) is_limit: bool,
+    /// True if the clients take it as on or off, although it is a word in JSON.
+    pub(super) is_switch: bool,
+    pub(super) cli_edit: CliEdit,
     pub(super) rust_form: RustForm,
     pub(super) cli_form: CliForm,
 }
@@ -64,6 +79,9 @@ pub(super) const fn option(key: &'static str) -> ConfigOption {
         is_always_shown: false,
         is_duration: false,
         is_millis_in_javascript: false,
+        is_limit: false,
+        is_switch: false,
+        cli_edit: CliEdit::Any,
         rust_form: RustForm::Plain,
         cli_form: CliForm::Json,
     }
@@ -93,6 +111,22 @@ impl ConfigOption {
 
     pub(super) const fn missing_in_python(self) -> Self {
         Self { names: Cells { python: Name::Missing, ..self.names }, ..self }
+    }
+
+    pub(super) const fn missing_in_javascript(self) -> Self {
+        Self { names: Cells { javascript: Name::Missing, ..self.names }, ..self }
+    }
+
+    pub(super) const fn limit(self) -> Self {
+        Self { is_limit: true, ..self }
+    }
+
+    pub(super) const fn switch(self) -> Self {
+        Self { is_switch: true, ..self }
+    }
+
+    pub(super) const fn cli_edit(self, cli_edit: CliEdit) -> Self {
+        Self { cli_edit, ..self }
     }
 
     pub(super) const fn missing_in_rust(self) -> Self {
@@ -145,7 +179,7 @@ impl ConfigOption {
 pub(super) struct Word {
     /// The word in JSON.
     pub(super) json: &'static str,
-    /// The word in each language. A language without one leaves the option out.
+    /// The word in each language. A language without one gets it from another option.
     pub(super) names: Cells<Option<&'static str>>,
 }
 

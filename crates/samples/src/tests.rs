@@ -2,31 +2,28 @@
 
 use serde_json::json;
 
-use super::build::{PublishKind, StoreKind, publish, work};
-use super::calls::{ALL, Cells};
+use super::build::{PublishKind, publish, work};
+use super::calls::ALL;
 use super::*;
-use windtunnel_engine::client::Draft;
-use windtunnel_engine::kernel::Span;
+use windtunnel_engine::client::kv::{Bucket, OpKind};
+use windtunnel_engine::client::{Dialect, Draft};
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::api::{
     AckPolicy, ClientTime, ConsumerConfig, DeliverPolicy, External, Placement, Retention,
     StreamConfig, StreamSource, SubjectTransform,
 };
 
 fn stream(now: &StreamConfig, was: Option<&StreamConfig>) -> Code {
-    build::stream(&json!(now), was.map(|was| json!(was)).as_ref())
+    configure::stream_or_store(&json!(now), was.map(|was| json!(was)).as_ref()).unwrap()
 }
 
-fn bucket_or_store(
-    name: &str,
-    now: &StreamConfig,
-    was: Option<&StreamConfig>,
-    kind: StoreKind,
-) -> Code {
-    build::bucket_or_store(name, &json!(now), was.map(|was| json!(was)).as_ref(), kind)
+fn bucket(config: &Bucket, dialect: Dialect) -> StreamConfig {
+    serde_json::from_str(&config.body("config", OpKind::Add, dialect)).unwrap()
 }
 
 fn consumer(stream: &str, now: &ConsumerConfig, was: Option<&ConsumerConfig>) -> Code {
-    build::consumer(stream, &json!(now), was.map(|was| json!(was)).as_ref()).unwrap()
+    configure::consumer(stream, &json!(now), was.map(|was| json!(was)).as_ref(), Time::ZERO)
+        .unwrap()
 }
 
 fn tasks() -> StreamConfig {
@@ -36,6 +33,7 @@ fn tasks() -> StreamConfig {
         retention: Retention::WorkQueue,
         num_replicas: 3,
         duplicate_window: 120_000_000_000,
+        allow_direct: true,
         ..StreamConfig::default()
     }
 }
@@ -58,12 +56,9 @@ fn python(code: &Code) -> String {
 }
 
 #[test]
-fn every_call_is_there_in_every_language() {
+fn every_call_has_a_title_of_its_own() {
     let mut titles: Vec<&str> = Vec::new();
     for call in ALL.iter().flat_map(|calls| calls.iter()) {
-        let is_full =
-            |cells: &Cells| Language::ALL.iter().all(|one| !cells.for_language(*one).is_empty());
-        assert!(is_full(&call.cells), "{}", call.title);
         assert!(!titles.contains(&call.title), "{} is there twice", call.title);
         titles.push(call.title);
     }
@@ -95,6 +90,7 @@ fn a_stream_is_created_in_every_language() {
               \tSubjects: []string{\"tasks.>\"},\n\
               \tRetention: jetstream.WorkQueuePolicy,\n\
               \tReplicas: 3,\n\
+              \tAllowDirect: true,\n\
               })\n\
               if err != nil {\n\
               \treturn err\n\
@@ -104,7 +100,8 @@ fn a_stream_is_created_in_every_language() {
                       name: \"TASKS\",\n  \
                       subjects: [\"tasks.>\"],\n  \
                       retention: RetentionPolicy.Workqueue,\n  \
-                      num_replicas: 3,\n\
+                      num_replicas: 3,\n  \
+                      allow_direct: true,\n\
                       });\n";
     assert_eq!(text(Language::JavaScript), javascript);
     let rust = "js.create_stream(stream::Config {\n    \
@@ -112,6 +109,7 @@ fn a_stream_is_created_in_every_language() {
                 subjects: vec![\"tasks.>\".into()],\n    \
                 retention: stream::RetentionPolicy::WorkQueue,\n    \
                 num_replicas: 3,\n    \
+                allow_direct: true,\n    \
                 ..Default::default()\n\
                 }).await?;\n";
     assert_eq!(text(Language::Rust), rust);
@@ -131,11 +129,16 @@ fn a_program_connects_imports_and_prints() {
 }
 
 #[test]
-fn a_repeated_publish_gets_a_comment_with_its_count() {
-    let draft = Draft { subject: "a".to_owned(), ..Draft::default() };
-    let first = publish(&draft, PublishKind::JetStream).repeated(4);
-    assert!(python(&first).starts_with("# The first of 4 messages.\n"), "{}", python(&first));
-    assert!(!python(&publish(&draft, PublishKind::JetStream).repeated(1)).contains('#'));
+fn a_repeated_publish_is_a_loop() {
+    let draft =
+        Draft { subject: "a".to_owned(), text: "{{Count}} {%}".to_owned(), ..Draft::default() };
+    let code = publish(&draft, 4, PublishKind::Core);
+    let expected = "for count in range(1, 5):\n    \
+                    await nc.publish(\"a\", \"{} {{%}}\".format(count).encode())\n";
+    assert_eq!(code.text_within(Language::Python, 100), expected);
+    assert!(code.text_within(Language::Go, 100).contains("fmt.Sprintf(\"%v {%%}\", count)"));
+    assert_eq!(cli(&code), "nats pub a '{{Count}} {%}' --count 4\n");
+    assert_eq!(cli(&publish(&draft, 1, PublishKind::Core)), "nats pub a '1 {%}'\n");
 }
 
 #[test]
@@ -151,7 +154,10 @@ fn promoting_a_mirror_removes_the_mirror_option() {
     );
     assert!(python(&edited).contains("mirror=None"), "{}", python(&edited));
     // The real CLI cannot edit mirrors and sources with flags.
-    assert!(cli(&stream(&mirror, Some(&tasks()))).contains("--config FILE"));
+    assert!(
+        cli(&stream(&mirror, Some(&tasks())))
+            .starts_with("nats request '$JS.API.STREAM.UPDATE.TASKS'")
+    );
 }
 
 #[test]
@@ -165,20 +171,16 @@ fn a_consumer_that_changes_is_edited() {
 }
 
 #[test]
-fn buckets_and_stores_that_change_are_edited() {
-    let config = |name: &str| StreamConfig {
-        name: name.to_owned(),
-        max_msgs_per_subject: 1,
-        ..StreamConfig::default()
-    };
-    let now = StreamConfig { max_msgs_per_subject: 5, ..config("KV_config") };
-    let edited = bucket_or_store("config", &now, Some(&config("KV_config")), StoreKind::KeyValue);
-    assert_eq!(cli(&edited), "nats kv edit config --history 5\n");
-    let changed = "info.config, max_msgs_per_subject=5";
-    assert!(python(&edited).contains(changed), "{}", python(&edited));
-    let now = StreamConfig { num_replicas: 3, ..config("OBJ_assets") };
-    let edited = bucket_or_store("assets", &now, Some(&config("OBJ_assets")), StoreKind::Object);
-    assert_eq!(cli(&edited), "nats object edit assets --replicas 3\n");
+fn the_cli_edits_a_bucket_of_nats_py_with_a_request() {
+    let longer = Bucket { history: 5, ..Bucket::default() };
+    let edit =
+        |dialect| stream(&bucket(&longer, dialect), Some(&bucket(&Bucket::default(), dialect)));
+    assert_eq!(cli(&edit(Dialect::Go)), "nats kv edit config --history 5\n");
+    assert!(python(&edit(Dialect::Go)).contains("info.config, max_msgs_per_subject=5"));
+    // `nats kv edit` would try to turn `allow_msg_ttl` off.
+    assert!(
+        cli(&edit(Dialect::Python)).starts_with("nats request '$JS.API.STREAM.UPDATE.KV_config'")
+    );
 }
 
 #[test]
@@ -206,27 +208,36 @@ fn batches_counters_and_schedules_are_in_the_code_of_every_language() {
     };
     for language in Language::ALL {
         let text = stream(&config, None).text(language).to_lowercase();
-        assert!(text.contains("schedules") && !text.contains("not included"), "{text}");
+        assert!(text.contains("schedules"), "{text}");
     }
 }
 
 #[test]
-fn an_option_that_a_language_lacks_is_named_in_a_comment() {
-    let placement = Some(Placement { cluster: "us-east".to_owned(), ..Placement::default() });
+fn a_language_that_lacks_an_option_gets_a_lower_level_call() {
+    const REQUEST: Option<&str> = Some("Call the JetStream API");
+    let placement = Some(Placement { preferred: "n1".to_owned(), ..Placement::default() });
     let code = stream(&StreamConfig { placement, ..tasks() }, None);
-    assert!(cli(&code).starts_with("# Not included: placement\nnats stream add"), "{}", cli(&code));
-    assert!(code.text(Language::Go).starts_with("// Not included: placement\n_, err"));
+    assert_eq!(Language::ALL.map(|language| code.title_in(language)), [REQUEST; 5]);
+    assert!(
+        cli(&code.in_domain(Some("eu"))).starts_with("nats request '$JS.eu.API.STREAM.CREATE.")
+    );
 
     let uneven = [1, 5, 10].map(|secs| secs * 1_000_000_000);
     let code = consumer("TASKS", &ConsumerConfig { backoff: uneven.into(), ..workers() }, None);
-    assert!(cli(&code).starts_with("# Not included: backoff, which needs"), "{}", cli(&code));
-    assert!(python(&code).contains("backoff=[1, 5, 10]") && !python(&code).contains('#'));
+    assert_eq!(code.title_in(Language::Cli), REQUEST);
+    assert!(python(&code).contains("backoff=[1, 5, 10]"));
 
-    let origin = StreamSource { name: "KV_config".to_owned(), ..StreamSource::default() };
-    let copy = StreamConfig { name: "KV_copy".to_owned(), mirror: Some(origin), ..tasks() };
-    let code = bucket_or_store("copy", &copy, None, StoreKind::KeyValue);
-    assert!(cli(&code).contains("--mirror config"), "{}", cli(&code));
-    assert!(python(&code).starts_with("# Not included: mirror\n"), "{}", python(&code));
+    let copy = Bucket { mirror: "prices".to_owned(), ..Bucket::default() };
+    let code = stream(&bucket(&copy, Dialect::Go), None);
+    assert_eq!(cli(&code), "nats kv add config --mirror prices\n");
+    assert!(python(&code).contains("mirror=StreamSource(name=\"KV_prices\")"), "{}", python(&code));
+}
+
+#[test]
+fn a_language_without_a_call_for_it_has_no_sample() {
+    let code = work("TASKS", "workers", WorkAnswer::NakLater(Span::secs(30)));
+    assert_eq!(code.title_in(Language::Cli), None);
+    assert!(code.program(Language::Cli).lines().all(|line| line.starts_with('#')));
 }
 
 #[test]
@@ -241,11 +252,11 @@ fn a_consumer_may_begin_later() {
     assert!(rust.contains("ByStartSequence {") && rust.contains("start_sequence: 5"), "{rust}");
 
     let deliver_policy = DeliverPolicy::ByStartTime;
-    let opt_start_time = Some(ClientTime::from(windtunnel_engine::kernel::Time::ZERO));
+    let opt_start_time = Some(ClientTime::from(Time::ZERO));
     let code =
         consumer("TASKS", &ConsumerConfig { deliver_policy, opt_start_time, ..workers() }, None);
     assert!(python(&code).contains("opt_start_time=\"20"), "{}", python(&code));
-    assert!(cli(&code).starts_with("# Not included: opt_start_time\n"), "{}", cli(&code));
+    assert!(cli(&code).contains("\"opt_start_time\":\"20"), "{}", cli(&code));
 }
 
 #[test]
@@ -262,10 +273,12 @@ fn a_header_may_have_two_values() {
     let headers = vec![header("a"), header("b")];
     let code = publish(
         &Draft { subject: "a".to_owned(), headers, ..Draft::default() },
+        1,
         PublishKind::JetStream,
     );
     let go = code.text(Language::Go);
     assert_eq!(go.matches("message.Header.Add(\"Shop\", ").count(), 2, "{go}");
+    assert_eq!(code.title_in(Language::Python), None);
 }
 
 #[test]
@@ -273,7 +286,7 @@ fn a_value_that_looks_like_a_flag_comes_last() {
     let text = |text: &str, headers: Vec<(String, String)>| {
         let draft =
             Draft { subject: "a".to_owned(), text: text.to_owned(), headers, ..Draft::default() };
-        cli(&publish(&draft, PublishKind::Core))
+        cli(&publish(&draft, 1, PublishKind::Core))
     };
     assert_eq!(text("-5", Vec::new()), "nats pub a -- -5\n");
     assert_eq!(text("- 5", vec![("A".to_owned(), "b".to_owned())]), "nats pub a -H A:b -- '- 5'\n");
@@ -290,18 +303,18 @@ fn an_object_is_put_with_its_headers_in_every_language() {
         python(&code)
     );
     for text in Language::ALL.map(|language| code.text(language)) {
-        assert!(text.contains("png") && !text.contains("Not included"), "{text}");
+        assert!(text.contains("png"), "{text}");
     }
 }
 
 #[test]
 fn a_flag_keeps_its_value() {
-    let key = |key, revision| build::key_code("b", key, KeyCall::Get, String::new(), revision);
+    let key = |key, revision| build::key_code("b", key, KeyCall::Get, "", revision);
     assert_eq!(cli(&key("a", Some(3))), "nats kv get b a --revision 3\n");
     assert_eq!(cli(&key("-a", Some(3))), "nats kv get b --revision 3 -- -a\n");
     let described = build::object("files", "a", ObjectCall::Put, &Default::default())
         .with("description", Some(value::CallValue::Text("-x".to_owned())));
-    assert_eq!(cli(&described), "nats object put files a --description=-x\n");
+    assert_eq!(cli(&described), "nats object put files a --description=-x --force\n");
 }
 
 #[test]
@@ -309,7 +322,7 @@ fn the_name_of_an_object_leads_to_no_private_file() {
     for name in ["/etc/passwd", "../key", ".ssh/id_rsa", "a/.profile", "C:key"] {
         let code = |call| build::object("b", name, call, &Default::default());
         let put = code(ObjectCall::Put);
-        assert_eq!(cli(&put), format!("nats object put b object.bin --name {name}\n"));
+        assert_eq!(cli(&put), format!("nats object put b object.bin --name {name} --force\n"));
         assert_eq!(
             cli(&code(ObjectCall::Get)),
             format!("nats object get b {name} --output object.bin\n")

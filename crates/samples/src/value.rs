@@ -2,14 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use serde_json::Value;
 use windtunnel_engine::nats::time::go_duration;
 
 use super::Language;
 use super::calls::Cells;
 use super::calls::core::HEADER;
-use super::layout::{Line, Piece, group, parse};
-use super::row::{CliForm, ConfigOption, Name, RustForm, Word};
-use super::shell::{self, needs_escape};
+use super::json;
+use super::layout::{Line, Piece, group, parse, string_literal};
+use super::row::{CliForm, ConfigOption, RustForm, Word};
+use super::shell;
+use super::template::Template;
 
 /// The most characters of subjects that share one flag. More would not fit on a line.
 const MAX_LIST_WIDTH: usize = 44;
@@ -18,11 +21,16 @@ const MAX_LIST_WIDTH: usize = 44;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum CallValue {
     Text(String),
-    /// A message's body, which most clients take as bytes.
-    Payload(String),
+    /// A message's body, which most clients take as bytes: a text or a template.
+    Payload(Box<Self>),
+    /// A text that is computed for each message.
+    Template(Template),
+    Json(Value),
     Number(i64),
     /// A duration in nanoseconds.
     Span(i64),
+    /// A time to wait, in nanoseconds. JavaScript takes those in milliseconds.
+    Wait(i64),
     /// True or false.
     Flag(bool),
     /// One of the words for an option, after its package or type.
@@ -32,7 +40,7 @@ pub(super) enum CallValue {
     },
     /// No value: the option is removed.
     Nothing,
-    /// The name of an option that has no row in its table, for a "Not included" comment.
+    /// The name of an option that has no row in its table, or whose value has no form there.
     UnknownOption(String),
     /// A list, with the code that opens it.
     List(&'static Cells, Vec<Self>),
@@ -41,7 +49,9 @@ pub(super) enum CallValue {
     /// Options, each an item.
     Fields(Vec<Field>),
     /// Headers, each an item or a line.
-    Headers(Vec<(String, String)>),
+    Headers(Vec<(String, Self)>),
+    /// A map from texts to texts.
+    Map(BTreeMap<String, String>),
     /// The entries of a map from texts to texts, each an item.
     Pairs(BTreeMap<String, String>),
     /// The entries of a map from texts to lists of texts, each an item; for Python and Go.
@@ -120,9 +130,10 @@ impl CallValue {
                 lists.iter().map(entry).collect()
             }
             Self::Payload(payload) => {
-                let quoted = vec![Piece::Literal(string_literal(language, payload))];
+                let quoted = payload.expression(language);
+                let is_ascii = matches!(&**payload, Self::Text(text) if text.is_ascii());
                 vec![match language {
-                    Language::Python if payload.is_ascii() => around("b", quoted, ""),
+                    Language::Python if is_ascii => around("b", quoted, ""),
                     Language::Python => around("", quoted, ".encode()"),
                     Language::Go => around("[]byte(", quoted, ")"),
                     Language::Rust => around("", quoted, ".into()"),
@@ -136,20 +147,32 @@ impl CallValue {
     /// Returns the value as it stands in a field or a list, where Rust needs owned texts.
     fn owned_expression(&self, language: Language) -> Line {
         let expression = self.expression(language);
-        if language == Language::Rust && matches!(self, Self::Text(_) | Self::Payload(_)) {
+        if language == Language::Rust && matches!(self, Self::Text(_)) {
             return around("", expression, ".into()");
         }
         expression
     }
 
     /// Returns the value as one expression.
-    fn expression(&self, language: Language) -> Line {
+    pub(super) fn expression(&self, language: Language) -> Line {
         match self {
-            Self::Text(content) | Self::Payload(content) => {
-                vec![Piece::Literal(string_literal(language, content))]
+            Self::Text(content) => vec![Piece::Literal(string_literal(language, content))],
+            Self::Payload(content) => content.expression(language),
+            Self::Template(template) => template.expression(language),
+            Self::Json(value) => json::expression(value, language),
+            Self::Map(pairs) => {
+                let pairs = Self::Pairs(pairs.clone()).items(language);
+                match language {
+                    Language::Go => group("map[string]string{", pairs),
+                    Language::Rust => around("", group("[", pairs), ".into()"),
+                    _ => group("{", pairs),
+                }
+            }
+            Self::Wait(nanos) if language == Language::JavaScript => {
+                text(&(nanos / 1_000_000).to_string())
             }
             Self::Number(number) => text(&number.to_string()),
-            Self::Span(nanos) => text(&span(language, *nanos)),
+            Self::Span(nanos) | Self::Wait(nanos) => text(&span(language, *nanos)),
             Self::Flag(yes) => text(match (language, yes) {
                 (Language::Python, true) => "True",
                 (Language::Python, false) => "False",
@@ -188,62 +211,46 @@ impl CallValue {
         }
     }
 
-    /// Returns it as flags of a command; none if it is an argument.
+    /// Returns it as words of a command that may begin a line; none if it is a plain argument.
     pub(super) fn flags(&self) -> Option<Vec<String>> {
         let mut flags = Vec::new();
         match self {
             Self::Fields(fields) => {
                 for field in fields {
-                    field.add_flags(&mut flags);
+                    field.add_flags("", &mut flags);
                 }
             }
             Self::Headers(headers) => {
                 for (name, value) in headers {
-                    flags.push(shell::header_flag(name, &shell::escape_template(value)));
+                    flags.push(shell::header_flag(name, &value.template_argument()));
                 }
+            }
+            Self::Json(value) => {
+                flags.push(json::word(&shell::escape_template(&value.to_string())))
             }
             _ => return None,
         }
         Some(flags)
     }
 
-    /// Adds the names of what code in this language leaves out.
-    pub(super) fn add_missing<'a>(&'a self, language: Language, out: &mut Vec<&'a str>) {
+    /// Returns it as an argument that the CLI reads as a template, without quotes.
+    pub(super) fn template_argument(&self) -> String {
         match self {
-            Self::Object(..) if language == Language::Cli => {}
-            Self::Fields(fields) | Self::Object(_, fields, _) => {
-                for Field { option, value } in fields {
-                    match value {
-                        Self::UnknownOption(name) => out.push(name),
-                        _ if option.names.for_language(language) == Name::Missing => {
-                            out.push(option.key)
-                        }
-                        Self::List(opening, waits)
-                            if **opening == SPANS
-                                && language == Language::Cli
-                                && linear_backoff_flags(waits).is_empty() =>
-                        {
-                            out.push("backoff, which needs --config FILE");
-                        }
-                        _ => value.add_missing(language, out),
-                    }
-                }
-            }
-            Self::List(_, values) => {
-                for value in values {
-                    value.add_missing(language, out);
-                }
-            }
-            _ => {}
+            Self::Template(template) => template.for_cli().unwrap_or_default(),
+            Self::Payload(text) => text.template_argument(),
+            _ => shell::escape_template(&self.argument()),
         }
     }
 
     /// Returns it as an argument of a command, without quotes.
     pub(super) fn argument(&self) -> String {
         match self {
-            Self::Text(text) | Self::Payload(text) => text.clone(),
+            Self::Text(text) => text.clone(),
+            Self::Payload(text) => text.argument(),
             Self::Number(number) => number.to_string(),
-            Self::Span(nanos) => go_duration(u64::try_from(*nanos).unwrap_or_default()),
+            Self::Span(nanos) | Self::Wait(nanos) => {
+                go_duration(u64::try_from(*nanos).unwrap_or_default())
+            }
             Self::Word { word, .. } => word.names.cli.unwrap_or_default().to_owned(),
             Self::List(_, values) => {
                 values.iter().map(Self::argument).collect::<Vec<_>>().join(",")
@@ -261,6 +268,21 @@ impl CallValue {
     }
 }
 
+impl Template {
+    /// Returns it as a subject or the value of a header.
+    pub(super) fn into_text(self) -> CallValue {
+        match self.as_plain_text() {
+            Some(text) => CallValue::Text(text.to_owned()),
+            None => CallValue::Template(self),
+        }
+    }
+
+    /// Returns it as the body of a message.
+    pub(super) fn into_payload(self) -> CallValue {
+        CallValue::Payload(Box::new(self.into_text()))
+    }
+}
+
 fn object(syntax: &ObjectSyntax, language: Language, fields: &[Field]) -> Line {
     let mut items = items(fields, language);
     if language == Language::Rust && syntax.needs_defaults_in_rust {
@@ -269,15 +291,23 @@ fn object(syntax: &ObjectSyntax, language: Language, fields: &[Field]) -> Line {
     group(syntax.opening.for_language(language), items)
 }
 
-fn header(language: Language, (name, value): &(String, String)) -> Vec<Line> {
-    let find = |wanted: &str| {
-        let wanted = if wanted == "name" { name } else { value };
-        vec![vec![Piece::Literal(string_literal(language, wanted))]]
+fn header(language: Language, (name, value): &(String, CallValue)) -> Vec<Line> {
+    let find = |wanted: &str| match wanted {
+        "name" => vec![vec![Piece::Literal(string_literal(language, name))]],
+        _ => vec![value.expression(language)],
     };
     parse(HEADER.for_language(language), &find)
 }
 
 impl Field {
+    /// Returns its name in JSON.
+    pub(super) fn key(&self) -> &str {
+        match &self.value {
+            CallValue::UnknownOption(key) => key,
+            _ => self.option.key,
+        }
+    }
+
     /// Returns its name in a language; `None` if the language does not have the option or its value.
     fn name(&self, language: Language) -> Option<&'static str> {
         match &self.value {
@@ -316,34 +346,36 @@ impl Field {
         }
     }
 
-    /// Adds it as flags of a command.
-    fn add_flags(&self, words: &mut Vec<String>) {
+    /// Adds it as flags of a command, whose names begin with `prefix`.
+    fn add_flags(&self, prefix: &str, words: &mut Vec<String>) {
         let Some(name) = self.name(Language::Cli) else { return };
+        let name = &[prefix, name].concat();
         match &self.value {
+            // The flags of an object replace all of it.
+            CallValue::Flag(false) if !prefix.is_empty() => {}
             CallValue::Nothing | CallValue::Flag(false) => {
                 words.push(format!("--no-{}", name.trim_end_matches('-')));
             }
             CallValue::Flag(true) => words.push(format!("--{name}")),
             CallValue::Object(_, fields, _) if self.option.cli_form == CliForm::FlagPerField => {
                 for field in fields {
-                    let suffix = field.name(Language::Cli).unwrap_or_default();
-                    words.push(field.value.flag(&[name, suffix].concat()));
+                    field.add_flags(name, words);
                 }
+            }
+            CallValue::Map(pairs) => {
+                let pairs =
+                    pairs.iter().map(|(key, value)| CallValue::Text(format!("{key}={value}")));
+                words.extend(pairs.map(|pair| pair.flag(name)));
             }
             CallValue::List(opening, values) if **opening == SPANS => {
                 words.extend(linear_backoff_flags(values))
             }
-            CallValue::List(_, values) if matches!(values.first(), Some(CallValue::Object(..))) => {
-                words.extend(values.iter().map(|value| value.flag(name)));
-            }
+            // Only subjects can share a flag.
             CallValue::List(_, values)
-                if name == "subjects" && self.value.argument().len() > MAX_LIST_WIDTH =>
+                if name != "subjects" || self.value.argument().len() > MAX_LIST_WIDTH =>
             {
                 words.extend(values.iter().map(|value| value.flag(name)));
             }
-            // An empty value is left out: a single filter is emptied when several replace it, and those have
-            // their own flag.
-            CallValue::Text(_) | CallValue::List(..) if self.value.argument().is_empty() => {}
             value => words.push(value.flag(name)),
         }
     }
@@ -351,7 +383,7 @@ impl Field {
 
 /// Returns the CLI's flags for this list of waits, if they grow evenly. The CLI divides the range by the
 /// number of waits, starting from the shortest, so it never reaches the longest.
-fn linear_backoff_flags(waits: &[CallValue]) -> Vec<String> {
+pub(super) fn linear_backoff_flags(waits: &[CallValue]) -> Vec<String> {
     let nanos = |value: &CallValue| if let CallValue::Span(nanos) = value { *nanos } else { 0 };
     let waits: Vec<i64> = waits.iter().map(nanos).collect();
     let [first, rest @ ..] = waits.as_slice() else { return vec!["--backoff none".to_owned()] };
@@ -370,36 +402,6 @@ fn linear_backoff_flags(waits: &[CallValue]) -> Vec<String> {
         format!("--backoff-min {}", duration(*first)),
         format!("--backoff-max {}", duration(longest)),
     ]
-}
-
-/// Returns a text as a string literal. If the text contains double quotes, it gets other delimiters where
-/// possible, which is easier to read than escapes.
-pub(super) fn string_literal(language: Language, text: &str) -> String {
-    let suits_other_quotes =
-        text.contains('"') && !text.contains(|c: char| c == '\\' || needs_escape(c));
-    let (open, close) = match language {
-        Language::Go => ("`", "`"),
-        Language::Rust => ("r#\"", "\"#"),
-        Language::Python | Language::JavaScript | Language::Cli => ("'", "'"),
-    };
-    if suits_other_quotes && !text.contains(close) {
-        return format!("{open}{text}{close}");
-    }
-    let mut literal = String::from("\"");
-    for letter in text.chars() {
-        match letter {
-            '"' => literal.push_str("\\\""),
-            '\\' => literal.push_str("\\\\"),
-            '\n' => literal.push_str("\\n"),
-            '\0'..' ' | '\u{7f}' => literal.push_str(&format!("\\x{:02x}", letter as u32)),
-            _ if needs_escape(letter) && language == Language::Rust => {
-                literal.extend(letter.escape_unicode())
-            }
-            _ if needs_escape(letter) => literal.push_str(&format!("\\u{:04x}", letter as u32)),
-            other => literal.push(other),
-        }
-    }
-    literal + "\""
 }
 
 /// A unit of time.
@@ -455,7 +457,9 @@ mod tests {
         let python =
             |text: &str| {
                 let mut out = String::new();
-                let line = CallValue::Payload(text.to_owned()).items(Language::Python).concat();
+                let line = CallValue::Payload(Box::new(CallValue::Text(text.to_owned())))
+                    .items(Language::Python)
+                    .concat();
                 super::super::layout::Layout { language: Language::Python, max_width: 60 }
                     .write_flat(&line, crate::layout::Literals::Keep, &mut out);
                 out

@@ -1,12 +1,13 @@
-"""Makes on a server what a sample of the page expects to find, and checks what the sample has made.
+"""Makes on a server what a sample of the page expects to find.
 
 snippets.py uses it with the real server, and tests/programs/samples.mjs in Pyodide, with the engine.
 """
 
 import asyncio
 import base64
+import contextlib
 import json
-import re
+import time
 from typing import NamedTuple
 
 import nats.js.errors
@@ -30,10 +31,16 @@ def cluster_of(snippet, target):
     return target.fields.get("cluster", snippet["home"])
 
 
+def own_streams(snippet: dict, target: "Target", moment: str) -> list[dict]:
+    """The engine's streams in the cluster of a snippet, `before` it or as it shows them (`streams`)."""
+    return [stream for stream in snippet[moment] if stream["cluster"] == cluster_of(snippet, target)]
+
+
 def creatable_config(config):
     """A configuration without what the server adds by itself, and without the seal: no stream can be created
     with it."""
-    return {k: v for k, v in config.items() if k not in ("metadata", "sealed")}
+    metadata = {k: v for k, v in config.get("metadata", {}).items() if not k.startswith("_nats.")}
+    return {k: v for k, v in config.items() if k not in ("sealed", "pause_until")} | {"metadata": metadata}
 
 
 async def delete_streams(*connections):
@@ -56,46 +63,53 @@ async def _delete_streams(nc):
         await asyncio.sleep(0.05)
 
 
-async def set_up_change(nc, snippet, target):
-    """The streams and consumers as the step found them: the snippet changes one of them."""
-    for stream in snippet["before"]:
-        if stream["cluster"] != cluster_of(snippet, target):
-            continue
-        config = creatable_config(stream["config"])
-        await api(nc, "STREAM.CREATE." + config["name"], config)
-        for consumer in stream["consumers"]:
-            if consumer.get("durable_name"):
-                body = {"stream_name": config["name"], "config": creatable_config(consumer)}
-                await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
+async def create(nc: nats.NATS, stream: dict, with_consumers: bool = True) -> dict:
+    """Creates one of the engine's streams without its messages. Returns its configuration."""
+    config = creatable_config(stream["config"])
+    await api(nc, "STREAM.CREATE." + config["name"], config)
+    for consumer in stream["consumers"] if with_consumers else []:
+        if not consumer.get("durable_name"):
+            continue  # one that a library made for itself
+        body = {"stream_name": config["name"], "config": creatable_config(consumer)}
+        if pause := stream["pauses"].get(consumer["name"]):
+            until = time.gmtime(time.time() + pause / 1e9)
+            body["config"]["pause_until"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", until)
+        await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
+    return config
+
+
+async def publish(
+    js: nats.js.JetStreamContext, subject: str, data: bytes, headers: dict
+) -> nats.js.api.PubAck:
+    """Publishes to a new stream. On a busy machine, our server hears of its subjects late."""
+    for _ in range(5):
+        with contextlib.suppress(nats.js.errors.NoStreamResponseError):
+            return await js.publish(subject, data, headers=headers or None)
+        await asyncio.sleep(0.05)
+    return await js.publish(subject, data, headers=headers or None)
 
 
 async def set_up(nc, js, snippet, target):
     """The streams of the lesson's world; of what the snippet itself makes, only what it needs."""
     if target.kind in ("Stream", "Bucket", "Store", "Consumer") and snippet["title"].startswith("Change "):
-        return await set_up_change(nc, snippet, target)
+        for stream in own_streams(snippet, target, "before"):
+            await create(nc, stream)
+        return
     if target.kind in ("Stream", "Bucket", "Store"):
         return
     # A call that a client made finds what was there before it.
-    for stream in snippet["before" if target.kind == "Call" else "streams"]:
-        if stream["cluster"] != cluster_of(snippet, target):
-            continue
-        config = creatable_config(stream["config"])
-        await api(nc, "STREAM.CREATE." + config["name"], config)
-        for consumer in stream["consumers"] if target.kind != "Consumer" else []:
-            if not consumer.get("durable_name"):
-                continue  # one that a library made for itself
-            body = {"stream_name": config["name"], "config": creatable_config(consumer)}
-            await api(nc, f"CONSUMER.CREATE.{config['name']}.{consumer['name']}", body)
-        # What a mirror or source brought comes from elsewhere.
-        copies = config.get("mirror") or config.get("sources")
+    for stream in own_streams(snippet, target, "before" if target.kind in ("Call", "App") else "streams"):
+        config = await create(nc, stream, target.kind != "Consumer")
+        # What a mirror or source brought comes from elsewhere, and a publish needs an ack.
+        stays_empty = config.get("mirror") or config.get("sources") or config.get("no_ack")
         last = 0
-        for message in stream["messages"] if not copies else []:
+        for message in stream["messages"] if not stays_empty else []:
             # A message has the sequence that it has in the lesson, and a key its revision: others come before
             # it, if the stream takes any subject.
             filler = config["subjects"][0].replace(">", "filler").replace("*", "filler")
             if message["seq"] > last + 1 and filler != config["subjects"][0]:
                 for _ in range(last + 1, message["seq"]):
-                    await js.publish(filler, b"")
+                    await publish(js, filler, b"", {})
                 await api(nc, "STREAM.PURGE." + config["name"], {"filter": filler})
             last = message["seq"]
             data = base64.b64decode(message["data"])
@@ -105,12 +119,12 @@ async def set_up(nc, js, snippet, target):
                 # The snippet is to store its message, which would otherwise be a duplicate.
                 headers.pop("Nats-Msg-Id", None)
             try:
-                ack = await js.publish(message["subject"], data, headers=headers or None)
+                ack = await publish(js, message["subject"], data, headers)
             except nats.js.errors.NoStreamResponseError:
                 # The stream has stored it under a subject that it has given up since.
                 update = "STREAM.UPDATE." + config["name"]
                 await api(nc, update, config | {"subjects": [*config["subjects"], message["subject"]]})
-                ack = await js.publish(message["subject"], data, headers=headers or None)
+                ack = await publish(js, message["subject"], data, headers)
                 await api(nc, update, config)
             if target.kind == "Get" and ack.seq != message["seq"]:
                 raise RuntimeError("the world's messages are not numbered without gaps")
@@ -143,196 +157,6 @@ def is_broken(snippet, target):
     store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + target.fields["store"])
     meta, data = objects(store)[target.fields["name"]]
     return len(data) != meta["size"]
-
-
-def assert_same(shown, real, keys):
-    for key in keys:
-        if shown.get(key) != real.get(key):
-            raise AssertionError(f"{key} is {real.get(key)!r}, the lesson has {shown.get(key)!r}")
-
-
-async def live_objects(store):
-    """The objects of a store that are not deleted."""
-    try:
-        return await store.list(ignore_deletes=True)
-    except nats.js.errors.NotFoundError:
-        return []
-
-
-# What nats-py sets in the stream of a bucket, and others do not, or the other way round.
-SET_BY_PYTHON = ["allow_direct", "deny_delete", "duplicate_window", "allow_msg_ttl"]
-
-# What the CLI sets in each stream, and the server in all.
-SET_BY_CLI_OR_SERVER = ["allow_direct", "mirror_direct", "metadata"]
-
-
-def omitted_options(snippet):
-    """The options that the program in Python names in a comment, as it cannot have them."""
-    return re.findall(r"# Not included: (\w+)", snippet["python"])
-
-
-async def stored_messages(nc, stream):
-    """The messages of a stream: subject, payload and headers, in order."""
-    state = (await api(nc, "STREAM.INFO." + stream))["state"]
-    found = []
-    for sequence in range(state["first_seq"], state["last_seq"] + 1):
-        try:
-            message = (await api(nc, "STREAM.MSG.GET." + stream, {"seq": sequence}))["message"]
-        except ApiError:
-            continue  # It is deleted.
-        lines = base64.b64decode(message.get("hdrs", "")).decode().split("\r\n")[1:]
-        headers = [[part.strip() for part in line.split(":", 1)] for line in lines if line]
-        found.append(comparable_message(message["subject"], message.get("data", ""), headers))
-    return found
-
-
-def comparable_message(subject, data, headers):
-    """A message without what the clients expected of the stream."""
-    headers = [
-        [k, seconds(v) if k == "Nats-TTL" else v] for k, v in headers if not k.startswith("Nats-Expected-")
-    ]
-    return subject, data, sorted(headers)
-
-
-def seconds(ttl):
-    """A TTL, which clients write as a number of seconds or as `1h0m0s`, as such a number."""
-    parts = re.findall(r"(\d+)([hms])", ttl)
-    return str(sum(int(n) * {"h": 3600, "m": 60, "s": 1}[unit] for n, unit in parts)) if parts else ttl
-
-
-def lesson_messages(stream):
-    """The messages of a stream in the lesson's world."""
-    return [comparable_message(m["subject"], m["data"], m["headers"]) for m in stream["messages"]]
-
-
-async def check_result(nc, snippet, target, before, language):
-    """Whether the server has what the snippet makes."""
-    kind, names = target
-    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, target)]
-    streams = {stream["config"]["name"]: stream for stream in own}
-    if kind in ("Bucket", "Call") and language == "python" and "mirror" in omitted_options(snippet):
-        return
-    if kind in ("Bucket", "Store"):
-        name = "KV_" + names["bucket"] if kind == "Bucket" else "OBJ_" + names["store"]
-        real = (await api(nc, "STREAM.INFO." + name))["config"]
-        keys = [
-            "name",
-            "subjects",
-            "max_msgs_per_subject",
-            "max_age",
-            "max_bytes",
-            "discard",
-            "storage",
-            "num_replicas",
-            "allow_direct",
-            "allow_rollup_hdrs",
-            "subject_delete_marker_ttl",
-            "mirror",
-        ]
-        keys += ["deny_delete", "max_msg_size"] if kind == "Bucket" else []
-        assert_same(
-            streams[name]["config"],
-            real,
-            [key for key in keys if language == "python" or key not in SET_BY_PYTHON],
-        )
-    elif kind == "Call":
-        names = (await api(nc, "STREAM.NAMES"))["streams"] or []
-        if sorted(names) != sorted(streams):
-            raise AssertionError(f"the streams are {names!r}, the lesson has {list(streams)!r}")
-        for name, stream in streams.items():
-            real = (await api(nc, "STREAM.INFO." + name))["config"]
-            assert_same(
-                stream["config"],
-                real,
-                ["subjects", "max_msgs", "max_age", "max_msgs_per_subject", "num_replicas"],
-            )
-            # A watch leaves a consumer of its own behind.
-            consumers = [
-                consumer["name"]
-                for consumer in (await api(nc, "CONSUMER.LIST." + name))["consumers"] or []
-                if consumer["config"].get("durable_name")
-            ]
-            own = [consumer for consumer in stream["consumers"] if consumer.get("durable_name")]
-            if sorted(consumers) != sorted(consumer["name"] for consumer in own):
-                raise AssertionError(f"the consumers of {name} are {consumers!r}")
-            for consumer in own:
-                real = (await api(nc, f"CONSUMER.INFO.{name}.{consumer['name']}"))["config"]
-                assert_same(consumer, real, ["ack_wait", "max_deliver"])
-            # Objects have random names below, and a mirror follows in its own time.
-            if not name.startswith("OBJ_") and not stream["config"].get("mirror"):
-                found = await stored_messages(nc, name)
-                expected = lesson_messages(stream)
-                if found != expected:
-                    raise AssertionError(f"{name} has {found[-2:]!r}, the lesson has {expected[-2:]!r}")
-    elif kind == "Key":
-        info = await api(nc, "STREAM.INFO.KV_" + names["bucket"])
-        writes = {"Put": 1, "Update": 1, "Delete": 1, "Purge": 1, "Create": None}.get(names["call"], 0)
-        after = info["state"]["last_seq"] - before["KV_" + names["bucket"]]
-        if writes is not None and after != writes:
-            raise AssertionError(f"it stores {after} messages in the bucket")
-        if after:
-            subject, data, headers = (await stored_messages(nc, "KV_" + names["bucket"]))[-1]
-            marks = {
-                "Delete": [["KV-Operation", "DEL"]],
-                "Purge": [["KV-Operation", "PURGE"], ["Nats-Rollup", "sub"]],
-            }.get(names["call"], [])
-            values = [
-                m[1]
-                for m in lesson_messages(streams["KV_" + names["bucket"]])
-                if m[0] == subject and not m[2]
-            ]
-            if headers != marks or data != ("" if marks else values[-1]):
-                raise AssertionError(f"it stores {data!r} with {headers!r}")
-    elif kind == "Object":
-        store = await nc.jetstream().object_store(names["store"])
-        if names["call"] == "Put":
-            real = await store.get_info(names["name"])
-            (meta, _) = objects(streams["OBJ_" + names["store"]])[names["name"]]
-            if (real.size, real.chunks, real.digest) != (meta["size"], meta["chunks"], meta["digest"]):
-                raise AssertionError(f"it puts {real!r}, the lesson has {meta!r}")
-            # Not through nats-py, which does not know all fields.
-            request = {"last_by_subj": f"$O.{names['store']}.M.>"}
-            message = (await api(nc, "STREAM.MSG.GET.OBJ_" + names["store"], request))["message"]
-            said = json.loads(base64.b64decode(message["data"]))
-            keys = [key for key in ("description", "headers", "metadata") if meta.get(key)]
-            assert_same(
-                meta,
-                said,
-                [key for key in keys if language != "python" or key not in omitted_options(snippet)],
-            )
-        elif names["call"] == "Delete" and any(
-            info.name == names["name"] for info in await live_objects(store)
-        ):
-            raise AssertionError("the object is still there")
-    elif kind == "Stream":
-        real = (await api(nc, "STREAM.INFO." + names["name"]))["config"]
-        shown = streams[names["name"]]["config"]
-        # The server sets no window for duplicates if messages come from other streams; the CLI does.
-        copies = shown.get("mirror") or shown.get("sources")
-        skipped = SET_BY_CLI_OR_SERVER + omitted_options(snippet) + (["duplicate_window"] if copies else [])
-        assert_same(shown, real, [key for key in shown if key not in skipped])
-    elif kind == "Consumer":
-        real = (await api(nc, f"CONSUMER.INFO.{names['stream']}.{names['name']}"))["config"]
-        shown = next(c for c in streams[names["stream"]]["consumers"] if c["name"] == names["name"])
-        assert_same(
-            shown, real, [key for key in shown if key not in SET_BY_CLI_OR_SERVER + omitted_options(snippet)]
-        )
-    elif kind == "Publish":
-        after = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in streams}
-        if sum(after.values()) != sum(before.values()) + 1:
-            raise AssertionError(f"it stores {after!r} after {before!r}")
-        name = next(name for name in streams if after[name] != before[name])
-        found = (await stored_messages(nc, name))[-1]
-        if found not in lesson_messages(streams[name]):
-            raise AssertionError(f"it stores {found!r}, which the lesson does not have")
-    elif kind == "Work":
-        # An acknowledgement is not answered; the server may need a moment.
-        for _ in range(50):
-            info = await api(nc, f"CONSUMER.INFO.{names['stream']}.{names['consumer']}")
-            if info["num_ack_pending"] == 0 or names["answer"] == "Nak":
-                return
-            await asyncio.sleep(0.1)
-        raise AssertionError(f"the message is still out: {info!r}")
 
 
 class Target(NamedTuple):

@@ -31,6 +31,7 @@ TEXTS = [
     *("--server=evil", "-f", "-$(nats)", "@secrets", "{{ID}}", "{{{", "$subject$body~ttl~?"),
 ]
 UNPRINTABLE = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\ufeff]")
+NO_SAMPLE = "There is no sample"
 LITERAL_BRACES = '{{"{{"}}'
 
 
@@ -44,10 +45,22 @@ def calls(text):
         return {"call": "api", "subject": f"$JS.{endpoint}", "body": json.dumps(body) if body else ""}
 
     def stream(name, **config):
-        return api(f"API.STREAM.CREATE.{name}", name=name, **config)
+        subjects = {} if "mirror" in config else {"subjects": ["s"]}
+        return api(f"API.STREAM.CREATE.{name}", name=name, **subjects | config)
 
     origin = {"name": text, "external": {"api": f"$JS.{text}.API"}}
-    meta = {"description": text, "metadata": {text: text}}
+
+    def put(**meta):
+        content = {"text": "x"}
+        return {
+            "call": "object",
+            "act": "put",
+            "bucket": "b",
+            "name": f"../{text}",
+            "meta": meta,
+            "content": content,
+        }
+
     return {
         "payload": publish(text=text),
         "subject": publish(subject=text),
@@ -65,14 +78,9 @@ def calls(text):
         "key": {"call": "kv", "act": "get", "bucket": text, "key": text},
         "value": {"call": "kv", "act": "put", "bucket": "b", "key": "k", "value": text},
         "object": {"call": "object", "act": "info", "bucket": "b", "name": text},
-        "file": {
-            "call": "object",
-            "act": "put",
-            "bucket": "b",
-            "name": f"../{text}",
-            "meta": meta,
-            "content": {"text": "x"},
-        },
+        "file": put(description=text),
+        "metadata": stream("S", metadata={"name": text}),
+        "placement": stream("S", placement={"cluster": text, "tags": [text]}),
     }
 
 
@@ -154,15 +162,18 @@ class StandIn(contextlib.AbstractContextManager):
     async def __anext__(self):
         raise StopAsyncIteration
 
+    def __contains__(self, _):
+        return False
+
     def __exit__(self, *_):
         pass
 
 
 def run_python(codes):
-    types = ("StreamSource", "ExternalStream", "SubjectTransform", "ObjectMeta")
+    types = ("StreamSource", "ExternalStream", "SubjectTransform", "ObjectMeta", "Placement")
     for code in codes:
         stand_in = StandIn()
-        names = dict.fromkeys(("nc", "js", "open", "print", *types), stand_in)
+        names = dict.fromkeys(("nc", "js", "open", "print", "json", *types), stand_in)
         asyncio.run(eval(compile(code, "sample", "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT), names))
         yield stand_in.passed
 
@@ -213,6 +224,7 @@ class DataStaysData(unittest.TestCase):
     def check(self, language, runner, places=None):
         for place in places or calls(MARK):
             texts = [text for text in [MARK, *TEXTS] if "Python" in self.shown[place, text]]
+            texts = [text for text in texts if NO_SAMPLE not in self.shown[place, text][language]]
             self.assertGreater(len(texts), 1, f"the engine refuses every hostile {place}")
             codes = [self.shown[place, text][language] for text in texts]
             results = [strings(result) for result in runner(codes)]
@@ -220,8 +232,8 @@ class DataStaysData(unittest.TestCase):
             for text, code, result in zip(texts, codes, results, strict=True):
                 with self.subTest(place=place, text=text, code=code):
                     expected = [string.replace(MARK, text) for string in results[0]]
-                    if code.startswith("cli> nats request"):
-                        # The console falls back to this where its flags do not take the text.
+                    if code.removeprefix("cli> ").startswith("nats request"):
+                        # The console and the CLI fall back to this where their flags do not take the text.
                         call = calls(text)[place]
                         expected = strings(["nats", "request", call["subject"], call["body"]])
                     if runner is run_shell:

@@ -1,21 +1,27 @@
-"""Runs the programs that the page shows, in Python, JavaScript and Rust, against a real JetStream cluster.
+"""Runs the programs that the page shows, in all languages and the CLI, against a real JetStream cluster.
 
-    snippets.py NATS-SERVER FOLDER RUST-PROGRAM
+    snippets.py NATS-SERVER FOLDER GO-PROGRAM RUST-PROGRAM NATS-CLI
 
 Each program finds what the lesson's world had at that moment: the streams with their messages and consumers.
-It runs as it is shown. Afterwards the server must have what the program says it makes.
+It runs as it is shown. Afterwards the server must have what the engine has.
 
-It runs one program for each kind of call, in every language; with FULL=1 it runs them all.
+It runs all programs of tests/clients, and one of the lessons' and chapters' for each other kind of call. With
+FULL=1 it runs them all, and with ONLY=PATTERN those whose place and title match.
 """
 
 import asyncio
+import collections
+import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Awaitable, Callable, Iterator
+from pathlib import Path
 
 import nats
 import nats.errors
@@ -24,17 +30,25 @@ import nats.js.errors
 import notes
 from fixtures import (
     ApiError,
-    answer,
+    Target,
     api,
-    check_result,
     cluster_of,
+    create,
     delete_streams,
     is_broken,
     objects,
+    own_streams,
     parse,
     set_up,
 )
 from goldenlib.ports import free_port
+from readback import Json, check_output, check_result
+
+SERVER, FOLDER, GO, RUST, CLI = map(os.path.abspath, sys.argv[1:])
+# The most seconds that a program may take to have its effect.
+PATIENCE = 20
+# What is published for a program that listens.
+PROBE = "something new"
 
 
 class Cluster:
@@ -109,109 +123,178 @@ async def connect(cluster):
             await asyncio.sleep(0.5)
 
 
-class Runner:
-    """A process that runs programs of another language when it is told their numbers."""
+class Program:
+    """A sample that runs in a process of its own."""
 
-    def __init__(self, name, words, folder):
-        self.name = name
-        self.process = subprocess.Popen(
-            words, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8"
-        )
+    def __init__(self, process: subprocess.Popen, log: Path) -> None:
+        self.process = process
+        self.log = log
 
-    def run(self, number, url, limit):
-        """Runs a program. Returns whether it has ended, rather than being stopped."""
-        self.process.stdin.write(f"{number} {url} {limit * 1000}\n")
-        self.process.stdin.flush()
-        for line in self.process.stdout:
-            if line.startswith("@ "):
-                if line.strip() not in ("@ ok", "@ runs"):
-                    raise ProgramError(line.strip())
-                return line.strip() == "@ ok"
-        raise RuntimeError(f"{self.name} ends")
+    def output(self) -> str:
+        return self.log.read_text(encoding="utf-8", errors="replace")
 
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
+    async def has_ended(self) -> None:
+        if self.process.poll() is None:
+            raise AssertionError("it does not end")
 
 
-class ProgramError(Exception):
-    """An error of a program in another language."""
-
-
-async def run_python(program, url):
-    """Runs a program in Python here, with another address."""
-    program = program.replace("nats://localhost:4222", url).replace("asyncio.run(main())", "")
-    scope = {}
-    exec(compile(program, "program", "exec"), scope)
-    for left in reversed(range(5)):
+@contextlib.contextmanager
+def started(snippet: Json, language: str, url: str, files: dict[str, bytes]) -> Iterator[Program]:
+    """Starts a sample in a folder with these files, and stops it afterwards."""
+    number = str(snippet["number"])
+    # The last command replaces the shell, so that stopping it leaves no process behind.
+    *earlier, last = re.split("^(?=nats )", snippet["cli"], flags=re.MULTILINE)
+    command = {
+        "python": [sys.executable, "-u", "-c", snippet["python"].replace("nats://localhost:4222", url)],
+        "javascript": ["node", os.path.join(FOLDER, "node", f"p{number}.mjs")],
+        "go": [GO, number],
+        "rust": [RUST, number],
+        "cli": ["bash", "-ec", f"{''.join(earlier)}exec {last}"],
+    }[language]
+    with tempfile.TemporaryDirectory() as folder:
+        for name, data in files.items():
+            Path(folder, name).write_bytes(data)
+        # The CLI must not find the user's contexts or settings.
+        variables = {name: text for name, text in os.environ.items() if not name.startswith("NATS_")}
+        path = os.path.dirname(CLI) + os.pathsep + os.environ["PATH"]
+        variables |= {"NATS_URL": url, "XDG_CONFIG_HOME": folder, "PATH": path}
+        log = Path(folder, "output.log")
+        with log.open("wb") as file:
+            process = subprocess.Popen(
+                command, cwd=folder, env=variables, stdin=subprocess.DEVNULL, stdout=file, stderr=file
+            )
+        program = Program(process, log)
         try:
-            return await scope["main"]()
-        except nats.js.errors.NoKeysError:
-            # nats-py takes a bucket for empty if the consumer has sent everything and nothing has come yet;
-            # in a cluster its own question is sometimes quicker than the messages. Asked again, it is right.
-            if left == 0:
+            yield program
+        except AssertionError as error:
+            raise AssertionError(f"{error}; its output: {program.output()[-600:]!r}") from error
+        finally:
+            process.kill()
+            process.wait()
+
+
+async def eventually(check: Callable[[], Awaitable[None]], patience: float = PATIENCE) -> None:
+    """Repeats a check until it passes: a server does not confirm acks, and some programs never end."""
+    end = time.monotonic() + patience
+    while True:
+        try:
+            return await check()
+        except (AssertionError, ApiError):
+            if time.monotonic() > end:
                 raise
+            await asyncio.sleep(0.03)
 
 
-async def publish_soon(nc, subject):
-    """Publishes something for a subscriber."""
-    await asyncio.sleep(0.3)
-    await nc.publish(subject.replace(">", "x").replace("*", "x"), b"something new")
+async def fill_mirror(nc: nats.NATS, other: nats.NATS, stream: Json) -> None:
+    """Creates a mirror of a bucket or store with its messages, from an origin in the other cluster."""
+    config = stream["config"]
+    subjects = sorted({".".join(m["subject"].split(".")[:2]) + ".>" for m in stream["messages"]})
+    origin = config | {"name": config["mirror"]["name"], "subjects": subjects, "mirror": None}
+    snippet = {"title": "", "home": "", "streams": [stream | {"cluster": "", "config": origin}]}
+    origin |= {"mirror_direct": False, "allow_rollup_hdrs": True}
+    await set_up(other, other.jetstream(timeout=10), snippet, Target("Origin", {}))
+    external = {"api": f"$JS.{(await api(other, 'INFO'))['domain']}.API"}
+    await create(nc, stream | {"config": config | {"mirror": config["mirror"] | {"external": external}}})
+
+    async def has_copied() -> None:
+        if (await api(nc, "STREAM.INFO." + config["name"]))["state"]["messages"] < len(stream["messages"]):
+            raise AssertionError("the mirror stays behind")
+
+    await eventually(has_copied)
 
 
-# These subscribe until they are stopped. In Python, a watch ends after the current values.
-ENDLESS = {
-    "Subscribe": ("python", "node", "rust"),
-    "Watch keys": ("node", "rust"),
-    "Watch objects": ("node", "rust"),
-}
+def mirror_in_use(snippet: Json, target: Target) -> Json | None:
+    """The bucket or store that a snippet reads, if it is a mirror."""
+    streams = own_streams(snippet, target, "streams") if target.kind in ("Key", "Object") else []
+    return next((stream for stream in streams if stream["config"].get("mirror")), None)
 
 
-async def run(nc, connections, snippet, language, runner):
-    js = nc.jetstream(timeout=10)
+def listened_subject(snippet: Json, target: Target) -> str | None:
+    """A subject on which a program waits for messages, if it does."""
+    kind, names = target
+    pattern = (snippet["answer"] or {}).get("listens")
+    if kind == "Subscribe":
+        pattern = names["subject"]
+    elif kind == "Key" and names["call"] == "Watch":
+        pattern = f"$KV.{names['bucket']}.{names['key']}"
+    return pattern and re.sub("[*>]", "x", pattern)
+
+
+async def run(nc, connections, snippet, language):
     target = parse(snippet["shows"])
-    if snippet["python"] is None:
-        raise AssertionError("there is nothing to show at this moment")
+    expected = snippet["answer"] or {}
     await delete_streams(*connections)
-    await set_up(nc, js, snippet, target)
-    if target.kind == "Object" and target.fields["call"] == "Put":
-        # The file that the snippet opens, in the folder where it runs.
-        store = next(s for s in snippet["streams"] if s["config"]["name"] == "OBJ_" + target.fields["store"])
-        _, data = objects(store)[target.fields["name"]]
-        with open(target.fields["name"], "wb") as f:
-            f.write(data)
-    own = [stream for stream in snippet["streams"] if stream["cluster"] == cluster_of(snippet, target)]
-    names = [stream["config"]["name"] for stream in own] if target.kind in ("Publish", "Key") else []
-    before = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in names}
-    broken = is_broken(snippet, target)
-    is_endless = language in ENDLESS.get(snippet["title"], ())
-    limit = 1 if is_endless else 20
-    publishing = (
-        asyncio.ensure_future(publish_soon(nc, target.fields["subject"]))
-        if target.kind == "Subscribe"
-        else None
-    )
-    url = nc.connected_url.geturl()
+    writer = nc
+    if mirror := mirror_in_use(snippet, target):
+        writer = next(other for other in connections if other is not nc)
+        await fill_mirror(nc, writer, mirror)
+    else:
+        await set_up(nc, nc.jetstream(timeout=10), snippet, target)
+    names = (await api(nc, "STREAM.NAMES"))["streams"] or []
+    last = {name: (await api(nc, "STREAM.INFO." + name))["state"]["last_seq"] for name in names}
+    streams = own_streams(snippet, target, "streams")
+    stores = [it for it in streams if it["config"]["name"].startswith("OBJ_")]
+    found = [item for store in stores for item in objects(store).items()]
+    files = {name: data for name, (_, data) in found if snippet["title"] == "Put a file"}
+
+    async def respond(request: nats.aio.msg.Msg) -> None:
+        await request.respond(expected["prints"][0].encode())
+
+    service = await nc.subscribe("svc.>", cb=respond)
+    await nc.flush()
     try:
-        if language == "python":
-            await asyncio.wait_for(run_python(snippet["python"], url), limit)
-            ended = True
+        await run_and_check(nc, writer, snippet, language, last, files)
+    finally:
+        await service.unsubscribe()
+
+
+async def run_and_check(
+    nc: nats.NATS,
+    writer: nats.NATS,
+    snippet: Json,
+    language: str,
+    last: dict[str, int],
+    files: dict[str, bytes],
+) -> None:
+    """Runs a sample on a server whose streams have these last sequences. `writer` publishes what it hears."""
+    target = parse(snippet["shows"])
+    expected = snippet["answer"] or {}
+    streams = own_streams(snippet, target, "streams")
+    with started(snippet, language, nc.connected_url.geturl(), files) as program:
+
+        async def has_printed() -> None:
+            check_output(snippet, program.output())
+
+        async def has_effect() -> None:
+            await check_result(nc, snippet, target, last, snippet["python"] if language == "python" else "")
+
+        async def hears() -> None:
+            await writer.publish(subject, PROBE.encode())
+            await asyncio.sleep(0.05)
+            if PROBE not in program.output():
+                raise AssertionError("it does not print a new message")
+
+        if late := [it for it in streams if target.kind == "App" and it["config"]["name"] not in last]:
+            await asyncio.sleep(1)  # The app has to wait for its stream.
+            await create(nc, *late)
+        if subject := listened_subject(snippet, target):
+            await eventually(has_printed)
+            await eventually(hears)
+            await has_printed()
+        elif expected.get("goes_on"):
+            await eventually(has_printed)
+            await eventually(has_effect)
+            if program.process.poll() is not None:
+                raise AssertionError("it ends")
         else:
-            ended = await asyncio.to_thread(runner.run, snippet["number"], url, limit)
-        if ended and is_endless or not ended and not is_endless:
-            raise AssertionError("it ends" if ended else "it does not end")
-    except TimeoutError:
-        if not is_endless:
-            raise
-    except (nats.js.errors.DigestMismatchError, ProgramError):
-        if not broken:
-            raise
-        broken = False
-    if publishing:
-        await publishing
-    if broken:
-        raise AssertionError("it gets an object that is not whole")
-    await check_result(nc, snippet, target, before, language)
+            await eventually(program.has_ended)
+            # The programs for a call that can be refused handle that, and the CLI reports it.
+            must_fail = is_broken(snippet, target) or (language == "cli" and expected.get("fails", False))
+            may_fail = language == "cli" and target.kind == "Key" and target.fields["call"] == "Create"
+            if bool(program.process.returncode) != must_fail and not may_fail:
+                raise AssertionError(f"its exit code is {program.process.returncode}")
+            await has_printed()
+            await eventually(has_effect, patience=3)
 
 
 # What a real cluster answers when a stream's leader changes at just that moment, or while a busy server does
@@ -225,67 +308,60 @@ TRANSIENT = (
     asyncio.TimeoutError,
     AssertionError,
     ApiError,
-    ProgramError,
 )
 
 
-async def run_with_attempts(nc, connections, snippet, language, runner):
+async def run_with_attempts(nc, connections, snippet, language):
     for left in reversed(range(3)):
         try:
-            return await run(nc, connections, snippet, language, runner)
+            return await run(nc, connections, snippet, language)
         except TRANSIENT:
             if left == 0:
                 raise
 
 
 def select(snippets):
-    """Returns the first snippet for each call and each way of checking it, or all of them in a full run."""
-    if os.environ.get("FULL") == "1":
-        return snippets
-    first = {}
+    """Returns the snippets to run. Of those that make the same calls, one is enough."""
+    if pattern := os.environ.get("ONLY"):
+        return [it for it in snippets if re.search(pattern, f"{it['at']} {it['title']}")]
+    selected, kinds = [], set()
     for snippet in snippets:
         target = parse(snippet["shows"])
-        first.setdefault((snippet["title"], target.kind, is_broken(snippet, target)), snippet)
-    return list(first.values())
+        kind = (str(snippet["calls"]), is_broken(snippet, target), bool(mirror_in_use(snippet, target)))
+        is_new = os.environ.get("FULL") == "1" or target.kind in ("Call", "App")
+        if (is_new and not snippet["again"]) or kind not in kinds:
+            kinds.add(kind)
+            selected.append(snippet)
+    return selected
 
 
 async def main():
-    program, shown, rust = [os.path.abspath(path) for path in sys.argv[1:]]
-    with open(os.path.join(shown, "snippets.json"), encoding="utf-8") as f:
+    with open(os.path.join(FOLDER, "snippets.json"), encoding="utf-8") as f:
         manifest = json.load(f)
-    count = 0
+    counts = collections.Counter()
     wrong = []
-    here = os.path.dirname(os.path.abspath(__file__))
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
         # A hub, and the leaf for what a lesson does in any other region than its first.
-        hub = Cluster(program, folder, "us-east")
-        clusters = [hub, Cluster(program, folder, "eu-west", hub)]
-        node = ["node", os.path.join(here, "../node/snippets.mjs"), os.path.join(shown, "node")]
-        runners = {
-            "python": None,
-            "node": Runner("node", node, folder),
-            "rust": Runner("rust", [rust], folder),
-        }
+        hub = Cluster(SERVER, folder, "us-east")
+        clusters = [hub, Cluster(SERVER, folder, "eu-west", hub)]
         try:
             for cluster in clusters:
                 cluster.wait()
             home, other = [await connect(cluster) for cluster in clusters]
-            await home.subscribe("svc.>", cb=answer)
             for snippet in select(manifest["snippets"]):
                 at_home = cluster_of(snippet, parse(snippet["shows"])) == snippet["home"]
-                # In the other languages, the same program runs once.
-                for language in ["python"] if snippet["again"] else runners:
-                    count += 1
-                    what = f"{language:<6} {snippet['at']} {snippet['shows']}"
+                for language in snippet["calls"]:
+                    counts[language] += 1
+                    what = f"{language:<10} {snippet['at']} {snippet['title']}"
                     try:
-                        nc = home if at_home else other
-                        await run_with_attempts(nc, [home, other], snippet, language, runners[language])
+                        await run_with_attempts(home if at_home else other, [home, other], snippet, language)
                         print("ok    ", what, flush=True)
                     except Exception as error:
                         wrong.append(f"{what}, program {snippet['number']}: {error!r}")
-            for note in manifest["notes"]:
-                count += 1
+                        print("wrong ", wrong[-1], flush=True)
+            for note in [] if "ONLY" in os.environ else manifest["notes"]:
+                counts["notes"] += 1
                 if await notes.check(home, other, note):
                     print("ok     note  ", note["seen"], flush=True)
                 else:
@@ -293,16 +369,13 @@ async def main():
             await home.close()
             await other.close()
         finally:
-            for runner in runners.values():
-                if runner:
-                    runner.stop()
             for cluster in clusters:
                 cluster.stop()
             # At the end, where they are not lost among the output of the programs.
             for what in wrong:
                 print("WRONG ", what)
-    print(f"{count - len(wrong)} passed, {len(wrong)} failed")
-    return not wrong and count > 0
+    print(f"{counts.total() - len(wrong)} passed, {len(wrong)} failed: {dict(counts)}")
+    return not wrong and counts.total() > 0
 
 
 if __name__ == "__main__":

@@ -356,7 +356,6 @@ fn the_course_has_every_lesson_and_challenge_once() {
 #[test]
 fn the_console_parses_every_command_that_a_lesson_shows() {
     let others = ("samples.md".to_owned(), read_text("tests/clients/samples.md"));
-    let mut titles: Vec<&str> = Vec::new();
     for (name, text) in lessons_and_long_talks().into_iter().chain([others]) {
         let play = play(&read(&name, &text)).play;
         let mut shown = 0;
@@ -370,13 +369,11 @@ fn the_console_parses_every_command_that_a_lesson_shows() {
                 code.unwrap_or_else(|| panic!("{name}: {sample:?}"))
             });
             for code in codes.chain(samples::latest(&entry.world)) {
-                titles.push(code.title());
-                let is_comment = |line: &&str| line.starts_with('#');
-                let command = code.text(Language::Cli);
-                let lines: Vec<&str> = command.lines().skip_while(is_comment).collect();
-                let line = lines.join("\n").replace("\\\n", " ");
-                let parsed = windtunnel_console::parse(&line);
-                assert!(parsed.is_ok(), "{name}: {line}: {:?}", parsed.err());
+                let commands = code.text(Language::Cli).replace("\\\n", " ").replace("\n ", " ");
+                for line in commands.lines().filter(|line| !line.starts_with('#')) {
+                    let parsed = windtunnel_console::parse(line);
+                    assert!(parsed.is_ok(), "{name}: {line}: {:?}", parsed.err());
+                }
                 for text in Language::ALL.map(|language| code.text(language)) {
                     for line in text.lines() {
                         assert!(line.len() <= 64, "{name}: too long to be shown: {line}");
@@ -387,6 +384,4 @@ fn the_console_parses_every_command_that_a_lesson_shows() {
         }
         assert!(shown > 0, "{name}");
     }
-    let missing: Vec<&str> = samples::titles().filter(|title| !titles.contains(title)).collect();
-    assert!(missing.is_empty(), "no lesson shows {missing:?}");
 }

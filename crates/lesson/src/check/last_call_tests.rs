@@ -33,8 +33,8 @@ const COMMANDS: &[(&str, &str)] = &[
     ("nats stream edit ORDERS --description all --force", "="),
     ("nats stream ls", "nats stream edit ORDERS --description all --force"),
     (
-        "nats stream add COPY --mirror ORDERS --defaults",
-        "nats stream add COPY --mirror '{\"name\":\"ORDERS\"}' --defaults",
+        "nats stream add COPY --mirror ORDERS --dupe-window 1m --defaults",
+        "nats stream add COPY --mirror '{\"name\":\"ORDERS\"}' --dupe-window 1m0s --defaults",
     ),
     (
         "nats stream edit COPY --max-age 1h --force",
@@ -46,8 +46,19 @@ const COMMANDS: &[(&str, &str)] = &[
     ),
     ("nats consumer edit ORDERS all --max-deliver 7 --force", "="),
     ("nats consumer add ORDERS push --target there --defaults", ""),
-    ("nats kv add config", "="),
-    ("nats kv edit config --history 10", "="),
+    // An app makes its bucket as nats-py does, which `nats kv` cannot.
+    (
+        "nats kv add config",
+        "nats stream add KV_config --subjects '$KV.config.>' --max-msgs-per-subject 1 --discard new \
+         --allow-msg-ttl --deny-delete --allow-rollup --no-allow-direct --defaults",
+    ),
+    (
+        "nats kv edit config --history 10",
+        r#"nats request '$JS.API.STREAM.UPDATE.KV_config' '{"allow_msg_ttl":true,
+      "allow_rollup_hdrs":true,"deny_delete":true,
+      "discard":"new","max_msgs_per_subject":10,
+      "name":"KV_config","subjects":["$KV.config.>"]}'"#,
+    ),
     ("nats kv update config a b 3", "="),
     ("nats kv put config a b --js-domain eu-west", "="),
     ("nats kv put config a -- -5", "="),
@@ -64,18 +75,19 @@ const COMMANDS: &[(&str, &str)] = &[
     ("nats kv create config c --ttl 5s x", "="),
     ("nats kv purge config c --ttl 5s --force", "="),
     ("nats kv ls config", "="),
-    ("nats kv ls config 'a.*'", "="),
+    ("nats kv ls config 'a.*'", ""),
     (
         "nats object put assets a.txt --size 1KiB --description 'an object' -H A:b",
-        "nats object put assets a.txt --description 'an object' -H A:b",
+        "nats object put assets a.txt --description 'an object' -H A:b --force",
     ),
-    (
-        "nats consumer pause ORDERS all '2026-01-05 12:00:00' --force",
-        "nats consumer pause ORDERS all 2026-01-05T12:00:00Z --force",
-    ),
+    ("nats consumer pause ORDERS all 1h0m0s --force", "="),
     ("nats consumer resume ORDERS all --force", "="),
     ("nats object seal assets --force", "="),
-    ("nats kv add old", "="),
+    (
+        "nats kv add old",
+        "nats stream add KV_old --subjects '$KV.old.>' --max-msgs-per-subject 1 --discard new \
+         --allow-msg-ttl --deny-delete --allow-rollup --no-allow-direct --defaults",
+    ),
     ("nats kv del old --force", "="),
     ("nats stream add SAFE --subjects safe --replicas 3 --defaults", "="),
     ("nats stream cluster step-down SAFE", ""),

@@ -106,7 +106,11 @@ fn samples_for(world: &World, thing: &Entity) -> Vec<Code> {
             let consumer = Snippet::Consumer { cluster, stream, name };
             if is_push { vec![consumer] } else { vec![consumer, work] }
         }
-        Entity::App(process) => return samples::latest_of(world, *process).into_iter().collect(),
+        Entity::App(process) => {
+            let mut codes = samples::of_app(world, *process);
+            codes.extend(samples::latest_of(world, *process));
+            return codes;
+        }
         Entity::Cluster(_) | Entity::Server(_) | Entity::Link(..) | Entity::Event(_) => Vec::new(),
     };
     // Stops at the first snippet without code: a consumer that cannot be shown belongs to a library, so the

@@ -57,7 +57,7 @@ fn answer(call: &Call, outcome: &CallOutcome) -> CallAnswer {
     }
     CallAnswer::Value(match outcome {
         CallOutcome::Sent { .. } => "sent without an ack".to_owned(),
-        // The code beside it shows the first of several messages.
+        // Of several acks, the code beside it prints this one first.
         CallOutcome::Acked { acks, .. } => acks.first().and_then(ack).unwrap_or_else(done),
         CallOutcome::Fetched { messages, .. } => count(messages.len() as u64, "message"),
         CallOutcome::Kv(Ok(result)) => describe_kv_result(result),

@@ -16,7 +16,7 @@ pub(crate) static CALLS: &[&Call] = &[
     &KEYS,
 ];
 
-static OPEN: Cells = Cells {
+pub(crate) static OPEN: Cells = Cells {
     python: "kv = await js.key_value($bucket)",
     go: "kv, err := js.KeyValue(ctx, $bucket)?",
     javascript: "const kv = await new Kvm(nc).open($bucket);",
@@ -29,10 +29,22 @@ pub(crate) static CREATE_BUCKET: Call = Call {
     opens: None,
     success_message: "The bucket is ready.",
     cells: Cells {
-        python: "kv = await js.create_key_value(bucket=$bucket, $fields)",
-        go: "_, err = js.CreateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: $bucket, $fields})?",
-        javascript: "const kv = await new Kvm(nc).create($bucket, { $fields });",
-        rust: "js.create_key_value(kv::Config { bucket: $bucket.into(), $fields, ..Default::default() }).await?;",
+        // nats-py needs no edits, and no call turns its `allow_msg_ttl` off again.
+        python: "~edits:~~withoutKeyTtl:# nats-py also allows a TTL for each key.\n~\
+                 kv = await js.create_key_value(bucket=$bucket, $fields)",
+        go: "_, err = js.CreateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: $bucket, $fields})?\
+             ~edits:\nstream, err := js.Stream(ctx, $stream)?\n\
+             config := stream.CachedInfo().Config\n\
+             $changes\n\
+             _, err = js.UpdateStream(ctx, config)?~",
+        javascript: "const kv = await new Kvm(nc).create($bucket, { $fields });\n\
+                     // The other clients deny deletes by themselves.\n\
+                     await jsm.streams.update($stream, { deny_delete: true~edits:, $edits~ });",
+        rust: "js.create_key_value(kv::Config { bucket: $bucket.into(), $fields, ..Default::default() }).await?;\
+               ~edits:\nlet stream = js.get_stream($stream).await?;\n\
+               let mut config = stream.cached_info().config.clone();\n\
+               $changes\n\
+               js.update_stream(config).await?;~",
         cli: "nats kv add $bucket $fields",
     },
 };
@@ -105,7 +117,8 @@ pub(crate) static CREATE: Call = Call {
         javascript: "try {\n\
                      \tawait kv.create($key, $value~ttl:, $text~);\n\
                      } catch (error) {\n\
-                     \tconsole.log(\"the key exists already:\", error.message);\n\
+                     \tif (!/wrong last sequence/.test(error.message)) {\n\t\tthrow error;\n\t}\n\
+                     \tconsole.log(\"the key exists already\");\n\
                      }",
         rust: "let created = kv.create~ttl:_with_ttl~($key, $value~ttl:, $ttl~).await;\n\
                match created {\n\
@@ -134,7 +147,8 @@ pub(crate) static UPDATE: Call = Call {
         javascript: "try {\n\
                      \tawait kv.update($key, $value, $revision);\n\
                      } catch (error) {\n\
-                     \tconsole.log(\"read it again:\", error.message);\n\
+                     \tif (!/wrong last sequence/.test(error.message)) {\n\t\tthrow error;\n\t}\n\
+                     \tconsole.log(\"the key has changed: read it again\");\n\
                      }",
         rust: "match kv.update($key, $value, $revision).await {\n\
                \tOk(revision) => println!(\"{revision}\"),\n\
@@ -149,10 +163,10 @@ pub(crate) static DELETE: Call = Call {
     opens: Some(&OPEN),
     success_message: "The key is deleted.",
     cells: Cells {
-        python: "await kv.delete($key)",
-        go: "err = kv.Delete(ctx, $key)?",
-        javascript: "await kv.delete($key);",
-        rust: "kv.delete($key).await?;",
+        python: "await kv.delete($key~revision:, last=$revision~)",
+        go: "err = kv.Delete(ctx, $key~revision:, jetstream.LastRevision($revision)~)?",
+        javascript: "await kv.delete($key~revision:, { previousSeq: $revision }~);",
+        rust: "kv.delete~revision:_expect_revision~($key~revision:, Some($revision)~).await?;",
         cli: "nats kv del $bucket $key --force",
     },
 };
@@ -198,16 +212,19 @@ pub(crate) static WATCH: Call = Call {
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
-        python: "watcher = await kv.watch($key~history:, include_history=$history~~ignoreDeletes:, \
-                 ignore_deletes=$ignoreDeletes~)\nasync for entry in watcher:\n\tif entry is None:  # \
-                 End of the current values.\n\t\tbreak  # Use continue to wait for \
-                 changes.\n\tprint(entry.key, entry.revision, entry.value)\nawait watcher.stop()",
-        go: "watcher, err := kv.Watch(ctx, $key~history:, jetstream.IncludeHistory()~~updatesOnly:, \
-             jetstream.UpdatesOnly()~~ignoreDeletes:, jetstream.IgnoreDeletes()~~revision:, \
-             jetstream.ResumeFromRevision($revision)~)?\nfor entry := range watcher.Updates() {\n\tif \
-             entry == nil { // End of the current values.\n\t\tbreak // Use continue to wait for \
-             changes.\n\t}\n\tfmt.Println(entry.Key(), entry.Revision(), string(entry.Value()))\n}\nerr \
-             = watcher.Stop()?",
+        python: "watcher = await kv.watch($key~history:, include_history=$history~\
+                 ~ignoreDeletes:, ignore_deletes=$ignoreDeletes~)\n\
+                 async for entry in watcher:\n\
+                 \tif entry:  # None ends the current values.\n\
+                 \t\tprint(entry.key, entry.revision, entry.value)",
+        go: "watcher, err := kv.Watch(ctx, $key~history:, jetstream.IncludeHistory()~\
+             ~updatesOnly:, jetstream.UpdatesOnly()~~ignoreDeletes:, jetstream.IgnoreDeletes()~\
+             ~revision:, jetstream.ResumeFromRevision($revision)~)?\n\
+             for entry := range watcher.Updates() {\n\
+             \tif entry != nil { // nil ends the current values.\n\
+             \t\tfmt.Println(entry.Key(), entry.Revision(), string(entry.Value()))\n\
+             \t}\n\
+             }",
         javascript: "const watcher = await kv.watch({ key: $key~history:, include: \"history\"~\
                      ~updatesOnly:, include: \"updates\"~~ignoreDeletes:, ignoreDeletes: true~\
                      ~revision:, resumeFromRevision: $revision~ });\n\
@@ -229,7 +246,14 @@ pub(crate) static KEYS: Call = Call {
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
-        python: "print(await kv.keys())",
+        // The filters of `keys` are substrings, and not patterns.
+        python: "~all:print(await kv.keys())~\
+                 ~filter:watcher = await kv.watch($filter, ignore_deletes=True, meta_only=True)\n\
+                 async for entry in watcher:\n\
+                 \tif entry is None:\n\
+                 \t\tbreak\n\
+                 \tprint(entry.key)\n\
+                 await watcher.stop()~",
         go: "keys, err := kv.ListKeys~filter:Filtered~(ctx~filter:, $filter~)?\n\
              for key := range keys.Keys() {\n\
              \tfmt.Println(key)\n\

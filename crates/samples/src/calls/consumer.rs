@@ -2,7 +2,8 @@
 
 use super::{Call, Cells};
 
-pub(crate) static CALLS: &[&Call] = &[&CREATE, &UPDATE, &PAUSE, &RESUME, &INFO, &DELETE, &WORK];
+pub(crate) static CALLS: &[&Call] =
+    &[&CREATE, &UPDATE, &PAUSE, &RESUME, &INFO, &DELETE, &WORK, &READ];
 
 /// The answers to a message, for [`WORK`].
 pub(crate) static ACK: Cells = Cells {
@@ -24,9 +25,9 @@ pub(crate) static NAK: Cells = Cells {
 pub(crate) static NAK_LATER: Cells = Cells {
     python: "await msg.nak(delay=$delay)",
     go: "err = msg.NakWithDelay($delay)?",
-    javascript: "msg.nak($millis);",
+    javascript: "msg.nak($delay);",
     rust: "msg.ack_with(AckKind::Nak(Some($delay))).await?;",
-    cli: "--nak",
+    cli: "",
 };
 
 pub(crate) static TERM: Cells = Cells {
@@ -55,7 +56,16 @@ pub(crate) static IN_PROGRESS: Cells = Cells {
                  done:\nmsg.ack();",
     rust: "// Every few seconds, while the work continues:\nmsg.ack_with(AckKind::Progress).await?;\n// \
            When it is done:\nmsg.ack().await?;",
-    cli: "--ack",
+    cli: "",
+};
+
+/// One in-progress signal, and no answer yet.
+pub(crate) static SIGNAL: Cells = Cells {
+    python: "await msg.in_progress()",
+    go: "err = msg.InProgress()?",
+    javascript: "msg.working();",
+    rust: "msg.ack_with(AckKind::Progress).await?;",
+    cli: "",
 };
 
 pub(crate) static CREATE: Call = Call {
@@ -99,14 +109,17 @@ pub(crate) static PAUSE: Call = Call {
     opens: None,
     success_message: "The consumer is paused.",
     cells: Cells {
-        python: "await js.pause_consumer($stream, $consumer, pause_until=$until)",
-        go: "until, err := time.Parse(time.RFC3339, $until)?\n\
+        python: "pause = timedelta(seconds=$pause)\n\
+                 until = datetime.now(timezone.utc) + pause\n\
+                 await js.pause_consumer($stream, $consumer, pause_until=until.isoformat())",
+        go: "until := time.Now().Add($pause)\n\
              _, err = js.PauseConsumer(ctx, $stream, $consumer, until)?",
-        javascript: "await jsm.consumers.pause($stream, $consumer, new Date($until));",
-        rust: "let until = async_nats::datetime::parse_rfc3339($until)?;\n\
+        javascript: "const until = new Date(Date.now() + $pause);\n\
+                     await jsm.consumers.pause($stream, $consumer, until);",
+        rust: "let until = SystemTime::now() + $pause;\n\
                let stream = js.get_stream($stream).await?;\n\
-               stream.pause_consumer($consumer, until).await?;",
-        cli: "nats consumer pause $stream $consumer $until --force",
+               stream.pause_consumer($consumer, until.into()).await?;",
+        cli: "nats consumer pause $stream $consumer $pause --force",
     },
 };
 
@@ -184,5 +197,46 @@ pub(crate) static WORK: Call = Call {
                \t$answer\n\
                }",
         cli: "nats consumer next $stream $consumer $answer",
+    },
+};
+
+/// It is also the lower-level call of a watch, which is why it can skip the markers of deleted keys.
+pub(crate) static READ: Call = Call {
+    title: "Read a stream in order",
+    opens: None,
+    success_message: "",
+    cells: Cells {
+        python: r#"config = ConsumerConfig($fields)
+sub = await js.subscribe($subject, stream=$stream, ordered_consumer=True, config=config)
+async for msg in sub.messages:
+~ignoreDeletes:    markers = {"KV-Operation", "Nats-Marker-Reason"}
+    if markers.intersection(msg.headers or []):
+        continue
+~    print(msg.subject, msg.data)"#,
+        go: r#"config := jetstream.OrderedConsumerConfig{FilterSubjects: []string{$subject}, $fields}
+reader, err := js.OrderedConsumer(ctx, $stream, config)?
+messages, err := reader.Messages()?
+for {
+    msg, err := messages.Next()?
+    fmt.Println(msg.Subject(), string(msg.Data()))
+}"#,
+        javascript: r#"const reader = await js.consumers.get($stream, { filter_subjects: $subject, $fields });
+for await (const msg of await reader.consume()) {
+    console.log(msg.subject, msg.string());
+}"#,
+        rust: r#"let stream = js.get_stream($stream).await?;
+let config = pull::OrderedConfig { filter_subject: $subject.into(), $fields, ..Default::default() };
+let reader = stream.create_consumer(config).await?;
+let mut messages = reader.messages().await?;
+while let Some(msg) = messages.try_next().await? {
+~ignoreDeletes:    let headers = msg.headers.clone().unwrap_or_default();
+    let marker = headers.get("Nats-Marker-Reason");
+    if marker.or(headers.get("KV-Operation")).is_some() {
+        continue;
+    }
+~    println!("{} {:?}", msg.subject, msg.payload);
+}"#,
+        cli: "nats sub $subject --stream $stream~all: --all~~last: --last~~new: --new~\
+              ~each: --last-per-subject~~sequence: --start-sequence $sequence~",
     },
 };

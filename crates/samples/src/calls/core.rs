@@ -21,6 +21,15 @@ pub(crate) static HEADER: Cells = Cells {
     cli: "",
 };
 
+/// The first line of the loop around a call that publishes several messages.
+pub(crate) static LOOP: Cells = Cells {
+    python: "for count in range(1, $end):",
+    go: "for count := 1; count <= $messages; count++ {",
+    javascript: "for (let count = 1; count <= $messages; count++) {",
+    rust: "for count in 1..=$messages {",
+    cli: "",
+};
+
 pub(crate) static PUBLISH: Call = Call {
     title: "Publish to a stream",
     opens: None,
@@ -34,7 +43,7 @@ pub(crate) static PUBLISH: Call = Call {
                      console.log(ack.stream, ack.seq);",
         rust: "let ack = js.publish($subject, $value).await?.await?;\n\
                println!(\"{} {}\", ack.stream, ack.sequence);",
-        cli: "nats pub -J $subject $value",
+        cli: "nats pub -J $subject $value~messages: --count $messages~",
     },
 };
 
@@ -58,7 +67,7 @@ pub(crate) static PUBLISH_WITH_HEADERS: Call = Call {
                $headers\n\
                let ack = js.publish_with_headers($subject, headers, $value).await?.await?;\n\
                println!(\"{} {}\", ack.stream, ack.sequence);",
-        cli: "nats pub -J $subject $value $headers",
+        cli: "nats pub -J $subject $value $headers~messages: --count $messages~",
     },
 };
 
@@ -67,11 +76,11 @@ pub(crate) static PUBLISH_TO_ANYONE: Call = Call {
     opens: None,
     success_message: "Published.",
     cells: Cells {
-        python: "await nc.publish($subject, $value)",
-        go: "err = nc.Publish($subject, $value)?",
-        javascript: "nc.publish($subject, $value);",
-        rust: "client.publish($subject, $value).await?;",
-        cli: "nats pub $subject $value",
+        python: "await nc.publish($subject, $value~reply:, reply=$reply~)",
+        go: "err = nc.Publish~reply:Request~($subject~reply:, $reply~, $value)?",
+        javascript: "nc.publish($subject, $value~reply:, { reply: $reply }~);",
+        rust: "client.publish~reply:_with_reply~($subject~reply:, $reply~, $value).await?;",
+        cli: "nats pub $subject $value~reply: --reply $reply~~messages: --count $messages~",
     },
 };
 
@@ -80,18 +89,19 @@ pub(crate) static PUBLISH_TO_ANYONE_WITH_HEADERS: Call = Call {
     opens: None,
     success_message: "Published.",
     cells: Cells {
-        python: "await nc.publish($subject, $value, headers={$headers})",
+        python: "await nc.publish($subject, $value~reply:, reply=$reply~, headers={$headers})",
         go: "message := nats.NewMsg($subject)\n\
              message.Data = $value\n\
              $headers\n\
+             ~reply:message.Reply = $reply\n~\
              err = nc.PublishMsg(message)?",
         javascript: "const header = headers();\n\
                      $headers\n\
-                     nc.publish($subject, $value, { headers: header });",
+                     nc.publish($subject, $value, { headers: header~reply:, reply: $reply~ });",
         rust: "let mut headers = async_nats::HeaderMap::new();\n\
                $headers\n\
-               client.publish_with_headers($subject, headers, $value).await?;",
-        cli: "nats pub $subject $value $headers",
+               client.publish_with_~reply:reply_and_~headers($subject~reply:, $reply~, headers, $value).await?;",
+        cli: "nats pub $subject $value $headers~reply: --reply $reply~~messages: --count $messages~",
     },
 };
 
@@ -100,15 +110,25 @@ pub(crate) static REQUEST: Call = Call {
     opens: None,
     success_message: "",
     cells: Cells {
-        python: "reply = await nc.request($subject, $value, timeout=5)\n\
+        python: "reply = await nc.request($subject, $value, timeout=$timeout\
+                 ~headers:, headers={$headers}~)\n\
                  print(reply.data)",
-        go: "reply, err := nc.Request($subject, $value, 5*time.Second)?\n\
+        go: "message := nats.NewMsg($subject)\n\
+             message.Data = $value\n\
+             $headers\n\
+             reply, err := nc.RequestMsg(message, $timeout)?\n\
              fmt.Println(string(reply.Data))",
-        javascript: "const reply = await nc.request($subject, $value, { timeout: 5000 });\n\
+        javascript: "~headers:const header = headers();\n$headers\n~\
+                     const reply = await nc.request($subject, $value, \
+                     { timeout: $timeout~headers:, headers: header~ });\n\
                      console.log(reply.string());",
-        rust: "let reply = client.request($subject, $value).await?;\n\
+        rust: "~headers:let mut headers = async_nats::HeaderMap::new();\n$headers\n~\
+               let request = Request::new().payload($value);\n\
+               ~headers:let request = request.headers(headers);\n~\
+               let request = request.timeout(Some($timeout));\n\
+               let reply = client.send_request($subject, request).await?;\n\
                println!(\"{:?}\", reply.payload);",
-        cli: "nats request $subject $value",
+        cli: "nats request $subject $value~headers: $headers~~patience: --timeout $timeout~",
     },
 };
 

@@ -1,14 +1,17 @@
 //! The table of calls: a row for each call, a column for each language.
 //!
-//! `$name` stands for a value; a tab is one level of indentation. In Go, `?` at the end of a line stands for
-//! the return of an error. `$fields` are the options of a configuration, `$changes` the same as assignments.
-//! `~name:…~` is a part that is left out if there is no value with that name. If the CLI's template has
-//! such a part and another language lacks it, a "Not included" comment names it; an empty part prevents that.
+//! `$name` stands for a value; a tab, or four spaces, is one level of indentation. In Go, `?` at the end of a
+//! line stands for the return of an error. `$fields` are the options of a configuration, `$changes` the same
+//! as assignments. `~name:…~` is a part that is left out if there is no value with that name. A language has
+//! a setting of a call only if its cell has such a part, even an empty one. An empty cell has no sample.
 //! `js` is the JetStream context, `jsm` JavaScript's manager; a program creates what its call uses.
 
+pub(super) mod api;
+pub(super) mod apps;
 pub(super) mod bucket;
 pub(super) mod consumer;
 pub(super) mod core;
+pub(super) mod kv_apps;
 pub(super) mod object;
 pub(super) mod stream;
 
@@ -19,13 +22,13 @@ use super::Language;
 pub(super) struct Cells<T = &'static str> {
     /// For nats-py 2.17.
     pub(super) python: T,
-    /// For the package `jetstream` of nats.go 1.53.
+    /// For the package `jetstream` of nats.go 1.56.
     pub(super) go: T,
     /// For the `@nats-io` packages 3.4.
     pub(super) javascript: T,
     /// For async-nats 0.51.
     pub(super) rust: T,
-    /// For natscli 0.3.
+    /// For natscli 0.5.
     pub(super) cli: T,
 }
 
@@ -66,12 +69,6 @@ pub(super) fn with_optional_parts<'a>(
     expanded
 }
 
-/// Returns the names of the optional parts of a template, in order.
-pub(super) fn optional_part_names(template: &str) -> impl Iterator<Item = &str> {
-    let between_tildes = template.split('~').skip(1).step_by(2);
-    between_tildes.filter_map(|part| Some(part.split_once(':')?.0))
-}
-
 /// A row of the table.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Call {
@@ -86,5 +83,13 @@ pub(super) struct Call {
 }
 
 /// The rows of the table, grouped by topic.
-pub(super) static ALL: [&[&Call]; 5] =
-    [core::CALLS, stream::CALLS, consumer::CALLS, bucket::CALLS, object::CALLS];
+pub(super) static ALL: [&[&Call]; 8] = [
+    core::CALLS,
+    stream::CALLS,
+    consumer::CALLS,
+    bucket::CALLS,
+    object::CALLS,
+    api::CALLS,
+    apps::CALLS,
+    kv_apps::CALLS,
+];

@@ -90,7 +90,7 @@ pub(crate) static PUT: Call = Call {
                println!(\"{} {} {:?}\", info.size, info.chunks, info.digest);",
         cli: "nats object put $bucket $file~renamed: --name $name~\
               ~description: --description $description~~headers: $headers~\
-              ~chunk: --chunk-size $chunk~",
+              ~chunk: --chunk-size $chunk~ --force",
     },
 };
 
@@ -157,12 +157,15 @@ pub(crate) static WATCH: Call = Call {
     opens: Some(&OPEN),
     success_message: "",
     cells: Cells {
-        python: "watcher = await obj.watch()\nasync for info in watcher:\n\tif info is None:  # End of \
-                 the current objects.\n\t\tbreak  # Use continue to wait for \
-                 changes.\n\tprint(info.name, info.size, info.deleted)\nawait watcher.stop()",
-        go: "watcher, err := obj.Watch(ctx)?\nfor info := range watcher.Updates() {\n\tif info == nil { \
-             // End of the current objects.\n\t\tbreak // Use continue to wait for \
-             changes.\n\t}\n\tfmt.Println(info.Name, info.Size, info.Deleted)\n}\nerr = watcher.Stop()?",
+        python: "async for info in await obj.watch():\n\
+                 \tif info:  # None ends the current objects.\n\
+                 \t\tprint(info.name, info.size, info.deleted)",
+        go: "watcher, err := obj.Watch(ctx)?\n\
+             for info := range watcher.Updates() {\n\
+             \tif info != nil { // nil ends the current objects.\n\
+             \t\tfmt.Println(info.Name, info.Size, info.Deleted)\n\
+             \t}\n\
+             }",
         javascript: "const watcher = await obj.watch();\n\
                      for await (const info of watcher) {\n\
                      \tconsole.log(info?.name, info?.size, info?.deleted);\n\

@@ -5,7 +5,6 @@ use super::{Call, Cells};
 pub(crate) static CALLS: &[&Call] = &[
     &CREATE,
     &UPDATE,
-    &UPDATE_SOURCES,
     &UPDATE_BUCKET,
     &UPDATE_STORE,
     &INFO,
@@ -25,50 +24,45 @@ pub(crate) static CREATE: Call = Call {
         go: "_, err = js.CreateStream(ctx, jetstream.StreamConfig{Name: $stream, $fields})?",
         javascript: "await jsm.streams.add({ name: $stream, $fields });",
         rust: "js.create_stream(stream::Config { name: $stream.into(), $fields, ..Default::default() }).await?;",
-        cli: "nats stream add $stream $fields --defaults",
+        cli: "nats stream add $stream $flags --defaults",
     },
 };
 
-/// Makes an update of any stream. The server takes a complete configuration: missing fields would return to
-/// their defaults.
-const fn update(title: &'static str, success_message: &'static str, cli: &'static str) -> Call {
-    Call {
-        title,
-        opens: None,
-        success_message,
-        cells: Cells {
-            python: "info = await js.stream_info($stream)\n\
-await js.update_stream(info.config, $fields)",
-            go: "stream, err := js.Stream(ctx, $stream)?\n\
-config := stream.CachedInfo().Config\n\
-$changes\n\
-_, err = js.UpdateStream(ctx, config)?",
-            javascript: "await jsm.streams.update($stream, { $fields });",
-            rust: "let stream = js.get_stream($stream).await?;\n\
-let mut config = stream.cached_info().config.clone();\n\
-$changes\n\
-js.update_stream(config).await?;",
-            cli,
-        },
-    }
-}
+/// The server takes a complete configuration: missing fields would return to their defaults.
+pub(crate) static UPDATE: Call = Call {
+    title: "Change a stream",
+    opens: None,
+    success_message: "The stream is changed.",
+    cells: Cells {
+        python: "info = await js.stream_info($stream)\n\
+                 await js.update_stream(info.config, $fields)",
+        go: "stream, err := js.Stream(ctx, $stream)?\n\
+             config := stream.CachedInfo().Config\n\
+             $changes\n\
+             _, err = js.UpdateStream(ctx, config)?",
+        javascript: "await jsm.streams.update($stream, { $fields });",
+        rust: "let stream = js.get_stream($stream).await?;\n\
+               let mut config = stream.cached_info().config.clone();\n\
+               $changes\n\
+               js.update_stream(config).await?;",
+        cli: "nats stream edit $stream $fields --force",
+    },
+};
 
-pub(crate) static UPDATE: Call =
-    update("Change a stream", "The stream is changed.", "nats stream edit $stream $fields --force");
+/// The client libraries change a bucket or a store through its stream.
+pub(crate) static UPDATE_BUCKET: Call = Call {
+    title: "Change a bucket",
+    opens: None,
+    success_message: "",
+    cells: Cells { cli: "nats kv edit $bucket $fields", ..Cells::all("") },
+};
 
-pub(crate) static UPDATE_SOURCES: Call = update(
-    "Change a stream's sources",
-    "The stream is changed.",
-    "# natscli takes new sources only from a file:\n\
-          # nats stream edit NAME --config FILE",
-);
-
-/// The update of a bucket. Most clients can change a bucket only through its stream.
-pub(crate) static UPDATE_BUCKET: Call =
-    update("Change a bucket", "The bucket is changed.", "nats kv edit $bucket $flags");
-
-pub(crate) static UPDATE_STORE: Call =
-    update("Change an object store", "The store is changed.", "nats object edit $bucket $flags");
+pub(crate) static UPDATE_STORE: Call = Call {
+    title: "Change an object store",
+    opens: None,
+    success_message: "",
+    cells: Cells { cli: "nats object edit $bucket $fields", ..Cells::all("") },
+};
 
 pub(crate) static INFO: Call = Call {
     title: "Get stream info",
