@@ -8,6 +8,7 @@ pub(crate) mod context_menu;
 pub(crate) mod diagnosis;
 mod embed_tab;
 pub(crate) mod entity_link;
+pub(crate) mod export;
 pub(crate) mod fault_levels;
 pub(crate) mod faults;
 pub(crate) mod files;

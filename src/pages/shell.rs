@@ -21,6 +21,7 @@ use super::print;
 use super::start::{self, Start};
 use super::workspace::Workspace;
 use crate::actions::blocked::BlockedDialog;
+use crate::actions::export::ExportDialog;
 use crate::actions::present;
 use crate::actions::saved_work::SavedWorkDialog;
 use crate::actions::share::ShareDialog;
@@ -186,6 +187,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             {is_framed().then(|| view! { <BlockedDialog/> })}
             {(!embed).then(|| view! {
                 <HelpDialog open=panels.help characters=characters/>
+                <ExportDialog open=panels.export/>
                 <ShareDialog open=panels.share/>
                 <LessonsDialog open=panels.lessons/>
                 <SavedWorkDialog open=panels.saved_work/>

@@ -31,6 +31,7 @@ pub(crate) struct Panels {
     // The dialogs.
     pub(crate) help: RwSignal<bool>,
     pub(crate) share: RwSignal<bool>,
+    pub(crate) export: RwSignal<bool>,
     pub(crate) lessons: RwSignal<bool>,
     pub(crate) saved_work: RwSignal<bool>,
 }

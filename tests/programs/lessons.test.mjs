@@ -13,6 +13,11 @@ const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-I
 
 /** For each lesson: the verdict on its own code, on doing nothing, and on wrong answers made of that code. */
 const EXPECTED = {
+  "dead-letters.md": {
+    start: /ignored as duplicates: 1\.$/,
+    nothing: /fetched no task/,
+    wrong: [[(code) => code.replace(/ +await task\.in_progress\(\)\n/, ""), /ack wait ran out/]],
+  },
   "repair-a-counter.md": {
     start: /^The sellers sold 20 mugs, but the counter shows 1\d\.$/,
     nothing: /record any sales/,

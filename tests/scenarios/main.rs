@@ -17,6 +17,7 @@ mod consumers;
 mod damaged_disk;
 mod deadlines;
 mod direct_gets;
+mod export;
 mod fuzz;
 mod gateways;
 mod growth;

@@ -205,6 +205,14 @@ const STEPS: &[TestStep] = &[
         run: conformance::real_cli,
     },
     TestStep {
+        name: "export",
+        about: "exported designs run on real servers, by their own scripts",
+        suite: Suite::Extended,
+        lane: Lane::Servers,
+        requires: &[Python],
+        run: exports,
+    },
+    TestStep {
         name: BUILD_PAGE,
         about: "Trunk builds the page; with --full, for publishing",
         suite: Suite::Main,
@@ -292,6 +300,13 @@ fn programs(sh: &Shell) -> Result<()> {
         .env("PROGRAM", engine)
         .run()?;
     Ok(())
+}
+
+fn exports(sh: &Shell) -> Result<()> {
+    let python = tools::python(sh)?;
+    let designs = build_binary(sh, "export-designs", TEST_PROFILE)?;
+    let (server, cli) = (tools::nats_server(sh)?, tools::nats_cli(sh)?);
+    Ok(cmd!(sh, "{python} tests/export/real_servers.py {designs} {server} {cli}").run()?)
 }
 
 /// Returns the command that runs a Playwright project on the site that the step [`BUILD_PAGE`] has built.

@@ -279,9 +279,10 @@ fn regions(world: &World) -> impl Iterator<Item = &str> {
     world.topology().clusters.iter().map(|cluster| cluster.name.as_str())
 }
 
-/// Returns the region that is a part of an address, as in `nats://eu-west.example.com:4222`.
+/// Returns the region that is a part of an address, as in `nats://eu-west.example.com:4222`. Its path
+/// counts first, as in `nats://127.0.0.1:4232/eu-west`.
 fn region_in<'w>(address: &str, world: &'w World) -> Option<&'w str> {
-    let mut parts = address.split(['/', ':', '@', '.', ',']);
+    let mut parts = address.rsplit('/').take(1).chain(address.split(['/', ':', '@', '.', ',']));
     parts.find_map(|part| regions(world).find(|region| *region == part))
 }
 

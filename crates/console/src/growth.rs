@@ -1,7 +1,7 @@
 //! The lines that grow a world, and their consequences.
 
-use windtunnel_engine::kernel::{LinkSpec, Span};
-use windtunnel_engine::world::{ClusterLink, Consequence, Growth, Input, LinkKind, World};
+use windtunnel_engine::kernel::{LinkSpec, ProcState, Span};
+use windtunnel_engine::world::{ClusterLink, Consequence, Growth, Input, LinkKind, Role, World};
 
 use super::handlers::{Invocation, Verb, patterns};
 use super::parse::{Parsed, parse};
@@ -54,4 +54,20 @@ pub fn consequences(line: &str, world: &World) -> Vec<Consequence> {
     let Ok(Parsed::Run(invocation)) = parse(line) else { return Vec::new() };
     let growth = read(&invocation, world).and_then(Result::ok);
     growth.map_or_else(Vec::new, |growth| world.consequences(&growth))
+}
+
+/// Returns whether the servers have restarted as needed and found each other, and all consoles that run are
+/// connected.
+pub fn are_servers_ready(world: &World) -> bool {
+    let mut consoles = world.topology().clients.iter().filter(|spec| spec.role == Role::Console);
+    let is_connecting = |name: &str| {
+        let process =
+            world.process(name).filter(|it| world.sim().state(*it) == Some(ProcState::Up));
+        let client = process.and_then(|it| world.client(it));
+        client.is_some_and(|it| it.connection().connected_to().is_none())
+    };
+    let mut running = world.servers().filter(|(_, state, _)| *state == ProcState::Up);
+    world.is_ready()
+        && running.all(|(.., server)| !server.awaits_restart())
+        && !consoles.any(|spec| is_connecting(&spec.name))
 }

@@ -245,6 +245,10 @@ fn ending(topic: CourseTopic, catalog: &Catalog) -> Markup {
                     span { "All these flows in one world, with servers and links for you to break." }
                 }
             }
+            @if topic.next().is_none() {
+                h2 { (crate::own_design::TITLE) }
+                (crate::own_design::choice())
+            }
             dl {
                 @if let Some(next) = topic.next() {
                     dt { "Next chapter" }

@@ -10,6 +10,7 @@ mod figure;
 mod guide_pictures;
 mod guides;
 mod markdown;
+mod own_design;
 mod picture;
 mod playground_frame;
 #[cfg(feature = "previews")]

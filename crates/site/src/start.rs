@@ -17,7 +17,7 @@ use crate::catalog::Catalog;
 use crate::document::{Page, START};
 use crate::markdown::TOUR;
 use crate::picture::{MEDIUM, brand, theme_button};
-use crate::{figure, guides, topic_pictures};
+use crate::{figure, guides, own_design, topic_pictures};
 
 /// The height of the figure's picture at which the topics still begin on a laptop's first screen.
 const MAX_PICTURE_HEIGHT: f64 = 420.0;
@@ -80,6 +80,7 @@ pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
                     (more(others))
                     div #clear-progress {}
                 }))
+                (section("build", own_design::TITLE, "Design it, break it, and export it", &own_design::choice()))
                 (section("talks", "Teach", "Failures to show in class", &talks(catalog)?))
                 div .start__pair {
                     (section("embed", "Embed", "", &embed()))
@@ -138,6 +139,7 @@ fn hero(player: &mut Player) -> Markup {
                 p .hero__ways {
                     a #tour .btn.pri href=(page::for_guide(TOUR)) { "Take the tour" }
                     a .btn href=(page::for_lesson(playground::ALL[0].file)) { "Open the playgrounds" }
+                    a .btn href="#build" { (own_design::TITLE) }
                 }
                 p .hero__saved hidden {
                     span #last-session {

@@ -84,7 +84,12 @@ impl DraftStore {
                 _ => return,
             },
         };
-        self.drafts.update(|drafts| drafts.open_linked(&text));
+        self.drafts.update(|drafts| {
+            drafts.open_linked(&text);
+            if options.template.as_deref() == Some("playground") {
+                drafts.set_wants_figure(false);
+            }
+        });
         let has_others = !self.earlier.read_untracked().is_empty();
         let others = if has_others { " Your own work is under “Earlier drafts”." } else { "" };
         self.note.set(format!("Opened {what}. It becomes your draft when you change it.{others}"));

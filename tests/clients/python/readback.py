@@ -39,8 +39,6 @@ async def check_stream(nc: Client, stream: Json, program: str) -> None:
     name = stream["config"]["name"]
     real = (await api(nc, "STREAM.INFO." + name))["config"]
     ignored = ("allow_msg_ttl",) if KEY_TTL_COMMENT in program else ()
-    # A real cluster drops the duplicate window of a mirror, whatever a client sends.
-    ignored += ("duplicate_window",) if stream["config"].get("mirror") else ()
     assert_same_config(name, real, stream["config"], ignored)
 
 

@@ -35,6 +35,8 @@ pub(super) struct Command {
     pub(super) output: Option<OutputFile>,
     /// The part of it that needs a real shell, if any.
     pub(super) unsupported: Option<Unsupported>,
+    /// True if it comes from a script's file. It cannot run another script, so none can run itself.
+    pub(super) is_from_script: bool,
 }
 
 /// The standard input of a command.

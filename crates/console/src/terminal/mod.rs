@@ -7,6 +7,7 @@
 mod adapt;
 mod block;
 mod programs;
+mod script;
 mod shell_hints;
 mod windows;
 
@@ -14,16 +15,22 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_samples::shell;
 
 use super::entry::{CommandState, EarlierWork};
+use super::growth::are_servers_ready;
 use super::line::{Line, LineKind};
 use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, is_yes};
 use super::session::{EntryLabel, Session, base_name, new_file};
 use block::Command;
 use programs::{Plan, is_filter, plan, print};
+pub use script::SCRIPT_DIRECTIVE;
+
+/// The longest wait for servers, which restart one at a time.
+const MAX_WAIT_FOR_SERVERS: Span = Span::secs(120);
 
 /// The commands that a person has typed and that have not ended.
 #[derive(Debug, Clone, Default)]
@@ -40,6 +47,8 @@ pub struct Terminal {
     entries_when_asked: usize,
     /// The world's position when the current command began to ask.
     position_when_asked: u64,
+    /// The time up to which the next command waits for servers that the current one starts or restarts.
+    awaits_servers_until: Option<Time>,
 }
 
 /// The progress of the current command.
@@ -130,6 +139,7 @@ impl Terminal {
                 let name = shell::quote(&file.name);
                 let example = match name.rsplit('.').next() {
                     Some("json") => format!("nats stream add NAME --config {name}"),
+                    Some("sh") => format!("sh {name}"),
                     _ => format!("nats object put BUCKET {name}"),
                 };
                 let hint = format!(
@@ -175,6 +185,13 @@ impl Terminal {
                 return *phase = Phase::Asking(output.questions.into());
             }
             CommandState::Failed => {}
+            CommandState::Done
+                if self.awaits_servers_until.is_some_and(|until| world.now() < until)
+                    && !self.waiting.is_empty()
+                    && !is_healthy(world) =>
+            {
+                return;
+            }
             CommandState::Done => match &command.output {
                 Some(target) => session.redirect(index, &target.path, target.appends, world),
                 None => session.keep_download(index, world),
@@ -230,6 +247,10 @@ impl Terminal {
                 let earlier = (!command.in_background).then(|| self.earlier.clone());
                 let inputs = session.enter_as(label, &line, earlier, world);
                 self.is_detached = command.in_background;
+                let grows = inputs.iter().any(|input| matches!(input, Input::Grow(_)));
+                // In a damaged world, the servers may never be ready.
+                self.awaits_servers_until =
+                    (grows && is_healthy(world)).then(|| world.now() + MAX_WAIT_FOR_SERVERS);
                 let entry = if command.in_background { None } else { session.entries().last() };
                 self.current =
                     entry.map(|it| (command, Phase::Running(it.position, it.line.clone())));
@@ -250,6 +271,12 @@ impl Terminal {
             Plan::Print(lines) => {
                 self.has_failed = lines.iter().any(|line| line.kind == LineKind::Error);
                 session.print(label, lines, world);
+            }
+            Plan::Script(text) => {
+                session.print(label, Vec::new(), world);
+                for command in script::commands(&text, world).into_iter().rev() {
+                    self.waiting.push_front(command);
+                }
             }
             Plan::Missing(path) => {
                 session.print(label, Vec::new(), world);
@@ -326,4 +353,9 @@ fn is_clearly_a_command(command: &Command) -> bool {
         let is_valid = || matches!(parse(line), Ok(Parsed::Run(_) | Parsed::Help(_)));
         line.starts_with("nats ") || line.contains(' ') && is_valid()
     })
+}
+
+/// Returns whether all servers run, and are ready.
+fn is_healthy(world: &World) -> bool {
+    world.servers().all(|(server, ..)| world.is_up(server)) && are_servers_ready(world)
 }

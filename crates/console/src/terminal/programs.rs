@@ -10,7 +10,7 @@ use windtunnel_engine::client::object::File;
 use windtunnel_samples::shell;
 
 use super::block::{Command, StandardInput, Unsupported};
-use super::shell_hints;
+use super::{script, shell_hints};
 
 /// The largest file that is printed or becomes part of a line, in bytes: a server's default `max_payload`.
 const MAX_TEXT_BYTES: u64 = 1 << 20;
@@ -77,10 +77,32 @@ pub(super) enum Plan {
     Print(Vec<Line>),
     /// It needs the file with this path first.
     Missing(String),
+    /// The commands of this text run next.
+    Script(String),
 }
 
 /// Returns the way to run a command.
 pub(super) fn plan(command: &Command, session: &Session) -> Plan {
+    if let [program] = &command.programs[..]
+        && let Some(path) = script::path(program)
+        && !command.is_from_script
+    {
+        let Some(file) = session.file(&path) else {
+            return refuse(
+                &format!("there is no file {path} here"),
+                "Drop it on the console first.",
+            );
+        };
+        return match file.bytes.as_deref().filter(|_| file.size <= MAX_TEXT_BYTES) {
+            None => refuse("a script can have up to 1 MiB here", "Split it."),
+            Some(bytes) => match windtunnel_text::decode(bytes) {
+                Ok(text) => Plan::Script(text),
+                Err(why) => {
+                    refuse(&format!("{path} cannot run: {why}"), "Drop it again after that.")
+                }
+            },
+        };
+    }
     match (
         &command.unsupported,
         command.programs.first().and_then(|first| unavailable_program(first)),

@@ -309,7 +309,7 @@ fn what_needs_a_shell_is_explained_and_sends_nothing() {
         ("greet() {\n nats pub a b\n}", "and functions"),
         ("nats pub a b -s $(cat url)", "shell variables"),
         ("PID=$! && kill $PID && nats server run || true; echo on", "lists them.\nNot run"),
-        ("./setup.sh", "setup.sh cannot run here"),
+        ("./setup.sh", "there is no file ./setup.sh here"),
         ("echo y | nats stream rm ORDERS", "reads no input"),
         ("./nats-server -js && docker run nats && echo up", "lists them.\nup"),
         ("curl localhost:8222", "curl cannot run here"),
@@ -369,5 +369,19 @@ fn the_advice_for_shell_syntax_fits_the_command_in_it() {
         ("N=$(nats s ls | wc -l)", "Run `nats s ls`"),
         (r"printf '<%s>\n' a b", "<a>\n<b>"),
         (r"printf '%s\n' a b | nats pub log.a --atomic", "one message at a time"),
+    ]);
+}
+
+#[test]
+fn a_script_stops_at_its_first_error_only_after_set_e_and_cannot_run_itself() {
+    let mut user = user();
+    let lines = "nats kv add one\r\nnats stream info NONE\r\nnats kv add two\r\n";
+    user.add_file("strict.sh", format!("\u{feff}#!/bin/sh\r\nset -eu\r\n{lines}").into_bytes());
+    user.add_file("loose.sh", format!("{lines}sh loose.sh").into_bytes());
+    user.follow(&[
+        ("sh strict.sh", "Not run because the previous command failed."),
+        ("nats kv ls --names", "one"),
+        ("./loose.sh", "sh cannot run here"),
+        ("nats kv ls --names", "one\ntwo"),
     ]);
 }

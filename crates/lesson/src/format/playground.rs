@@ -42,7 +42,7 @@ macro_rules! published {
 
 /// The listed playgrounds, in their order. They are compiled into the .wasm file, so that a tab opens
 /// without a request.
-pub const ALL: [PublishedPlayground; 12] = [
+pub const ALL: [PublishedPlayground; 13] = [
     published!("streams"),
     published!("retention"),
     published!("work-queue"),
@@ -55,6 +55,7 @@ pub const ALL: [PublishedPlayground; 12] = [
     published!("super-cluster"),
     published!("empty"),
     published!("empty-regions"),
+    published!("empty-super-cluster"),
 ];
 
 /// The number of playgrounds that have a tab.

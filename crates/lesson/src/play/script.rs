@@ -6,8 +6,8 @@
 use std::collections::VecDeque;
 
 use windtunnel_console::{self as console, CommandState, LineKind, Output, Session};
-use windtunnel_engine::kernel::{ProcState, Span, Time};
-use windtunnel_engine::world::{Input, Role, World};
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::{Input, World};
 
 use crate::format::condition::{Condition, Context, Query};
 use crate::format::controls::{ControlAction, FillBudget};
@@ -252,7 +252,7 @@ impl Wait {
             }
             Awaited::Condition(condition) if condition.holds(world, context) => Ok(true),
             Awaited::Condition(condition) if is_late => Err(ScriptError::NotMet(condition.clone())),
-            Awaited::Ready if is_ready(world) => Ok(true),
+            Awaited::Ready if windtunnel_console::are_servers_ready(world) => Ok(true),
             Awaited::Ready if is_late => Err(ScriptError::NotReady),
             Awaited::Condition(_) | Awaited::Ready => Ok(false),
         }
@@ -263,16 +263,4 @@ impl Wait {
 pub(crate) fn error_of(output: &Output) -> &str {
     let error = output.lines.iter().find(|line| line.kind == LineKind::Error);
     error.map_or("The command failed.", |line| line.without_prefix())
-}
-
-/// Returns whether the servers have found each other, and all consoles that run are connected.
-fn is_ready(world: &World) -> bool {
-    let mut consoles = world.topology().clients.iter().filter(|spec| spec.role == Role::Console);
-    let is_connecting = |name: &str| {
-        let process =
-            world.process(name).filter(|it| world.sim().state(*it) == Some(ProcState::Up));
-        let client = process.and_then(|it| world.client(it));
-        client.is_some_and(|it| it.connection().connected_to().is_none())
-    };
-    world.is_ready() && !consoles.any(|spec| is_connecting(&spec.name))
 }

@@ -100,6 +100,7 @@ pub use output::{ConsumerEvent, Output, PullRefusal};
 pub use saved::{SavedConsumer, SavedPending, SavedState};
 pub use sequence::SequencePair;
 pub(crate) use settings::same_filters;
+pub use validate::fill_in;
 pub use view::{PendingView, WaitingView};
 
 /// A consumer on one server.

@@ -25,7 +25,7 @@ const MIN_MAX_EXPIRES: i64 = 1_000_000;
 ///
 /// # Errors
 /// The first value that was to be corrected, if `pedantic`.
-pub(super) fn fill_in(
+pub fn fill_in(
     config: &mut ConsumerConfig,
     stream: &StreamConfig,
     pedantic: bool,
