@@ -19,7 +19,7 @@ pub(crate) fn CopyField(
     #[prop(into)] text: Signal<String>,
     /// The name of the field, for screen readers.
     label: &'static str,
-    /// The number of rows, if the text is HTML or a file. Without it, the text is a link, and its length is shown.
+    /// The number of rows, for HTML or a file. Without it, the text is a link, and its length is shown.
     #[prop(optional)]
     rows: Option<u32>,
 ) -> impl IntoView {

@@ -54,7 +54,7 @@ pub(crate) fn paste(mut world: World, files: &[ExportFile], lines: &str) -> Worl
         }
         session.run(&mut world, Span::secs(120));
         terminal.poll(&mut session, &world);
-        while terminal.waiting() > 0 && !terminal.is_ready() && terminal.question().is_none() {
+        while terminal.awaits_servers(&world) {
             world.run_until(world.now() + Span::millis(20));
             terminal.poll(&mut session, &world);
         }

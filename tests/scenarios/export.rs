@@ -134,7 +134,10 @@ fn the_real_clis_info_creates_the_same_stream_and_consumer() {
     let created = configurations(&paste(worlds::playground("empty-regions"), &files, lines));
     let design = configurations(&own_design());
     assert_eq!(created.len(), 3);
-    for (key, config) in created {
+    for (key, mut config) in created {
+        // The CLI writes "not paused" as Go's zero time, which a server keeps.
+        let pause = config.as_object_mut().unwrap().remove("pause_until");
+        assert!(pause.is_none_or(|until| until == "0001-01-01T00:00:00Z"));
         assert_eq!(config, design[&key], "{key:?}");
     }
 }

@@ -94,10 +94,9 @@ fn calls(world: &World) -> BTreeMap<String, bool> {
     is_acked_by_payload
 }
 
-/// Returns the payloads in all replicas of a stream.
+/// Returns the payloads that a client can read from a stream. A diverged follower may hold others.
 fn payloads(world: &World, cluster: ClusterId, name: &str) -> BTreeSet<String> {
-    let replicas = world.stream(cluster, name).unwrap().replicas;
-    let messages = replicas.iter().flat_map(|replica| replica.stream.store().iter_from(0));
+    let messages = world.stream(cluster, name).unwrap().best().unwrap().stream.store().iter_from(0);
     messages.map(|message| String::from_utf8_lossy(&message.payload).into_owned()).collect()
 }
 

@@ -68,8 +68,8 @@ pub(crate) fn all(world: &World) -> Vec<Asset> {
     assets
 }
 
-/// Returns the streams so that each comes after those that it copies. The exceptions come first: a real server
-/// takes two ways to one existing origin for a cycle, and refuses the stream.
+/// Returns the streams so that each comes after those that it copies. The exceptions come first: a real
+/// server takes two ways to one existing origin for a cycle, and refuses the stream.
 fn streams_in_order(world: &World) -> Vec<StreamView<'_>> {
     let streams = world.streams();
     let index_of: BTreeMap<_, _> =

@@ -88,7 +88,7 @@ fn app_line(app: ProcId, world: &World) -> Option<String> {
     Some(format!("{}: {region} {kind}{}", spec.name, words.collect::<String>()))
 }
 
-/// Returns the command that creates an asset: that of *Code* if it is a single line, and otherwise the request.
+/// Returns the command that creates an asset: that of *Code* if it is a single line, or else the request.
 fn creation(asset: &Asset, world: &World) -> String {
     let cluster =
         world.topology().cluster(asset.cluster).map(|it| it.name.clone()).unwrap_or_default();

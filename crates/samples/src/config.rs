@@ -44,7 +44,7 @@ fn differs_from_default(option: &ConfigOption, config: &Value) -> bool {
         "ack_wait" => !is_empty(value) && is_empty(&config["backoff"]),
         // No limit is not the default.
         "max_ack_pending" if value.as_i64().is_some_and(|limit| limit < 0) => true,
-        _ if option.is_always_shown => true,
+        _ if option.is_always_shown || has_metadata(option, value) => true,
         _ => !is_empty(value) && Some(value.to_string().trim_matches('"')) != option.default,
     }
 }
@@ -60,8 +60,13 @@ fn value_or_default(option: &ConfigOption, config: &Value) -> Value {
     }
 }
 
-fn is_changed(old: &Value, now: &Value) -> bool {
-    old != now && !(is_empty(old) && is_empty(now))
+/// Returns whether a value is metadata with an entry, which counts even if its text is empty.
+fn has_metadata(option: &ConfigOption, value: &Value) -> bool {
+    option.key == "metadata" && value.as_object().is_some_and(|entries| !entries.is_empty())
+}
+
+fn is_changed(option: &ConfigOption, old: &Value, now: &Value) -> bool {
+    old != now && [old, now].into_iter().any(|it| !is_empty(it) || has_metadata(option, it))
 }
 
 /// Returns the options of a configuration that differ from the defaults, or from what they were.
@@ -72,7 +77,7 @@ pub(super) fn options(table: &Table, now: &Value, was: Option<&Value>) -> Vec<Fi
             differs_from_default(option, now) || was.is_some() && option.key != "ack_wait";
         let old = was.map(|was| value_or_default(option, was));
         let mut new = value_or_default(option, now);
-        if is_shown && old.as_ref().is_none_or(|old| is_changed(old, &new)) {
+        if is_shown && old.as_ref().is_none_or(|old| is_changed(option, old, &new)) {
             // An option that is removed gets an empty value.
             if new.is_null() {
                 new = match old {

@@ -95,6 +95,13 @@ impl Terminal {
         }
     }
 
+    /// Returns whether the next command waits for servers that start. The caller must let time pass.
+    pub fn awaits_servers(&self, world: &World) -> bool {
+        self.current.is_some()
+            && !self.waiting.is_empty()
+            && self.awaits_servers_until.is_some_and(|until| world.now() < until)
+    }
+
     /// Returns whether the next command starts at the same moment as the last, which ended with `&`.
     pub fn starts_at_once(&self) -> bool {
         self.is_detached && self.is_ready()
@@ -168,6 +175,7 @@ impl Terminal {
 
     /// Notices that the current command has ended, listens or asks.
     pub fn poll(&mut self, session: &mut Session, world: &World) {
+        let awaits_servers = self.awaits_servers(world);
         let Some((command, phase)) = &mut self.current else { return };
         let Phase::Running(position, text) = &*phase else { return };
         let entries = session.entries();
@@ -185,13 +193,7 @@ impl Terminal {
                 return *phase = Phase::Asking(output.questions.into());
             }
             CommandState::Failed => {}
-            CommandState::Done
-                if self.awaits_servers_until.is_some_and(|until| world.now() < until)
-                    && !self.waiting.is_empty()
-                    && !is_healthy(world) =>
-            {
-                return;
-            }
+            CommandState::Done if awaits_servers && !is_healthy(world) => return,
             CommandState::Done => match &command.output {
                 Some(target) => session.redirect(index, &target.path, target.appends, world),
                 None => session.keep_download(index, world),

@@ -123,7 +123,10 @@ impl Console {
             Mode::Paused => !self.awaits_effects || playback.timeline.at_head(),
             _ => false,
         };
-        self.terminal.is_ready() && are_effects_shown
+        let needs_time = matches!(runner.mode, Mode::Paused)
+            && playback.timeline.at_head()
+            && self.terminal.awaits_servers(playback.world());
+        needs_time || (self.terminal.is_ready() && are_effects_shown)
     }
 
     /// Returns the console line before (`older`) or after the one shown.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use windtunnel_console::SessionSettings;
 use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::Span;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 
@@ -34,7 +35,9 @@ impl Player {
 
     /// Starts the terminal's next command, if it has one, and those after it while they end with `&`.
     pub(super) fn start_next_command(&mut self) {
-        if let Some(line) = self.console.start_next(&self.playback.timeline) {
+        if self.console.terminal().awaits_servers(self.world()) {
+            self.seek_time(self.world().now() + Span::secs(1));
+        } else if let Some(line) = self.console.start_next(&self.playback.timeline) {
             self.run_command(line);
         }
     }

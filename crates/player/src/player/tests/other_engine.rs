@@ -281,17 +281,18 @@ fn a_saved_lesson_says_when_its_outcome_has_changed() {
 #[test]
 fn a_run_of_format_6_keeps_its_last_messages_whatever_its_counts() {
     let open = |text: &str| open_link(SavedRun::decode(text.trim()).unwrap());
-    let mut same = open(include_str!("../../../../../tests/compatibility/own-design.link"));
-    assert_eq!(same.view_model().notice, None);
+    // Its mirrors have had no duplicate window since 2.2, so even this link has other events now.
+    let same = open(include_str!("../../../../../tests/compatibility/own-design.link"));
+    let expected = actions(&same);
     let more = open(include_str!("../../../../../tests/compatibility/own-design-more-steps.link"));
     let run =
         SavedRun::decode(include_str!("../../../../../tests/compatibility/own-design.link").trim());
     let fewer = open_link(with_scaled_steps(&run.unwrap(), 80));
-    for mut other in [more, fewer] {
+    for mut other in [same, more, fewer] {
         assert_contains(&other.view_model().notice.unwrap_or_default(), "another version");
         let messages = |player: &Player, name| store_of(player.world(), US, name).len();
         assert_eq!(["ORDERS_US", "JOBS"].map(|name| messages(&other, name)), [3, 2]);
-        assert_eq!(actions(&other), actions(&same));
+        assert_eq!(actions(&other), expected);
     }
 }
 

@@ -135,10 +135,12 @@ fn a_publisher_keeps_its_pace_when_a_timer_falls_on_the_end_of_its_sleep() {
 
 #[test]
 fn a_pasted_command_waits_for_the_servers_that_a_new_region_restarts() {
-    let mut player = open_playground("empty");
-    player.type_text(
-        "region add eu-west\nnats kv add a --replicas 3\ncli-eu-west> nats kv add b --replicas 3",
-    );
-    player.watch();
-    assert_eq!(player.playback.stream_names(), ["KV_a", "KV_b"]);
+    for is_reduced in [false, true] {
+        let mut player = open_playground("empty");
+        player.dispatch(PlayerCommand::SetReducedMotion(is_reduced));
+        player.type_text("region add eu-west\nnats kv add a --replicas 3\ncli-eu-west> nats kv add b --replicas 3");
+        await_prompt(&mut player);
+        player.watch();
+        assert_eq!(player.playback.stream_names(), ["KV_a", "KV_b"], "{}", printed(&player));
+    }
 }
