@@ -29,7 +29,10 @@ test("a design is exported, opens in the editor, and comes back by its script", 
   await page.getByRole("link", { name: /^With leaf links/ }).click();
   await started(page);
   await enter(page, "nats stream add ORDERS --subjects 'orders.>' --defaults");
-  await enter(page, `cli-eu-west> nats stream add COPY --mirror '{"name":"ORDERS","domain":"us-east"}' --defaults`);
+  await enter(
+    page,
+    `cli-eu-west> nats stream add COPY --mirror '{"name":"ORDERS","domain":"us-east"}' --defaults`,
+  );
 
   await more(page, "Export");
   const dialog = page.getByRole("dialog", { name: "Export" });
@@ -37,7 +40,10 @@ test("a design is exported, opens in the editor, and comes back by its script", 
   const shown = await dialog.getByRole("textbox").inputValue();
   expect(JSON.parse(shown).mirror.external.api).toBe("$JS.us-east.API");
   expect(await accessibilityFindings(page)).toEqual([]);
-  const [zip] = await Promise.all([page.waitForEvent("download"), button(dialog, "Download the zip").click()]);
+  const [zip] = await Promise.all([
+    page.waitForEvent("download"),
+    button(dialog, "Download the zip").click(),
+  ]);
   const files = JSON.parse(execFileSync(process.env.PYTHON ?? "python3", ["-c", LIST_ZIP, await zip.path()]));
   expect(files["nats-design/jetstream/eu-west-COPY.json"]).toBe(shown);
   expect(Object.keys(files).filter((path) => path.endsWith(".conf"))).toHaveLength(6);
@@ -46,7 +52,9 @@ test("a design is exported, opens in the editor, and comes back by its script", 
     const link = dialog.getByRole("link", { name: "Open the design in the editor" });
     const [editor] = await Promise.all([context.waitForEvent("page"), link.click()]);
     await expect(editor.getByRole("heading", { name: "Write a playground" })).toBeVisible();
-    await expect(editor.getByRole("textbox", { name: /in Markdown/ })).toHaveValue(files["nats-design/playground.md"]);
+    await expect(editor.getByRole("textbox", { name: /in Markdown/ })).toHaveValue(
+      files["nats-design/playground.md"],
+    );
     await editor.close();
   });
 

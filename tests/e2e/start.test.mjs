@@ -146,6 +146,18 @@ test("each kind of link on the start page gives what its label promises", { tag:
   await openDialog("Download lessons", "#package-button", "Download the zip");
   await openDialog("Download this site", "#site-button", "Download the zip");
 
+  await tryFirst("Build your own", '.hero a[href="#build"]', async (link) => {
+    await link.click();
+    await expect(page.getByRole("heading", { name: "Build your own" })).toBeInViewport();
+  });
+  await follow("a design's beginning", '#build a[href$="?tab=console"]', async (tab) => {
+    await started(tab);
+    await expect(tab.locator("#console-input")).toBeVisible();
+  });
+  await follow("the choice of links", '#build a[href^="talk-"]', opens);
+  await follow("the way to real servers", '#build a[href^="guide-"]', (tab) =>
+    expect(heading(tab, "Build your own")).toBeInViewport(),
+  );
   await follow("a chapter", '.topic h3 a[href^="chapter-"]', (tab, label) =>
     expect(tab.getByRole("heading", { level: 1 })).toContainText(label),
   );

@@ -127,7 +127,7 @@ async def check_everything(nc: Client, snippet: Json, streams: dict[str, Json], 
         for consumer in own:
             await check_consumer(nc, stream, consumer)
         # The apps of a figure go on publishing while a command runs.
-        if not snippet["at"].startswith("content") or not snippet["title"].startswith("Change "):
+        if snippet["at"].startswith("tests/") or not snippet["title"].startswith("Change "):
             await check_messages(nc, snippet, stream)
 
 
