@@ -67,7 +67,7 @@ pub(super) fn inspect(
             Some(_) => format!("in {}, stream {name}", names.cluster(cluster)),
             None => format!("in {}", names.cluster(cluster)),
         },
-        badges: badges(&view, best),
+        badges: badges(names, &view, best),
         shown_as: kind.map(|kind| ShownAs { words: [kind.short(), "Stream"], plain }),
         stats: match shown {
             Some(BucketKind::Bucket(_)) => super::bucket::stats(best.stream),
@@ -91,7 +91,7 @@ pub(super) fn inspect(
     })
 }
 
-fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
+fn badges(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
     let config = best.stream.config();
     let [kind, detail] = kind_words(config);
     let mut badges = vec![badge(kind, stream_tone(config)), badge(detail, Tone::Muted)];
@@ -99,7 +99,11 @@ fn badges(view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Badge> {
     if view.leader().is_none() {
         badges.push(badge("no leader", Tone::Fault));
     }
-    let lag = max_replica_lag(view);
+    let lags = replica_lags(names, view);
+    if lags.contains(&None) {
+        badges.push(badge("a replica has diverged", Tone::Fault));
+    }
+    let lag = lags.into_iter().flatten().max().unwrap_or(0);
     if lag > 0 {
         badges.push(badge(format!("a replica is {lag} behind"), Tone::Deliver));
     }
@@ -138,11 +142,16 @@ fn kind_words(config: &StreamConfig) -> [String; 2] {
     [copying, if config.retention == Retention::Limits { replicas } else { retention.to_owned() }]
 }
 
-/// Returns the number of messages that the slowest replica lacks.
-fn max_replica_lag(view: &StreamView<'_>) -> u64 {
-    let last = |replica: &Replica<'_>| stream_content::last_seq(replica.stream);
-    let highest = view.replicas.iter().map(last).max().unwrap_or(0);
-    view.replicas.iter().map(|replica| highest - last(replica)).max().unwrap_or(0)
+/// Returns the number of messages that each replica lacks; none for one that has diverged. The others are not
+/// behind such a replica, because they will never get its messages.
+fn replica_lags(names: Names<'_>, view: &StreamView<'_>) -> Vec<Option<u64>> {
+    let diverged = names.world().diverged_replicas(view);
+    let last_seq = |replica: &Replica<'_>| {
+        let is_in_step = diverged.iter().all(|it| it.server != replica.server);
+        is_in_step.then(|| stream_content::last_seq(replica.stream))
+    };
+    let highest = view.replicas.iter().filter_map(last_seq).max().unwrap_or(0);
+    view.replicas.iter().map(|replica| Some(highest - last_seq(replica)?)).collect()
 }
 
 /// Returns the newest messages, newest first.
@@ -178,9 +187,7 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
 /// Returns the replicas with their progress.
 fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
     let leader = view.leader();
-    let highest =
-        view.replicas.iter().map(|r| stream_content::last_seq(r.stream)).max().unwrap_or(0);
-    let rows = view.replicas.iter().map(|replica| {
+    let rows = view.replicas.iter().zip(replica_lags(names, view)).map(|(replica, lag)| {
         let last = stream_content::last_seq(replica.stream);
         let leads = Some(replica.server) == leader;
         Row {
@@ -196,10 +203,11 @@ fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
                 }
                 .to_owned(),
                 grouped(last),
-                match (stream_content::damaged(replica.stream), highest - last) {
+                match (stream_content::damaged(replica.stream), lag) {
+                    (_, None) => "diverged".to_owned(),
                     // Not "up to date": every replica of a mirror can lack what the mirror has missed.
-                    (0, 0) => "current".to_owned(),
-                    (0, n) => format!("{} behind", grouped(n)),
+                    (0, Some(0)) => "current".to_owned(),
+                    (0, Some(n)) => format!("{} behind", grouped(n)),
                     (n, _) => format!("{} damaged", grouped(n)),
                 },
             ])

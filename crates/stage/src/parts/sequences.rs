@@ -387,9 +387,15 @@ impl<'a> Sequences<'a> {
         Tally::within(self.harm, &had, &lost)
     }
 
-    /// Returns the sequences of lost messages that the stream has given to other messages since.
+    /// Returns the sequences of lost messages that the stream has given to other messages since. The row of
+    /// a diverged replica omits those that it still has.
     pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
-        self.lost.range(..=self.last_in_use).map(|(seq, _)| *seq)
+        let is_kept = |lost: &LostMessage| {
+            let own = self.replica.and_then(|it| stream_content::get(it.stream, lost.seq));
+            own.is_some_and(|own| own.id() == lost.place())
+        };
+        let reused = self.lost.range(..=self.last_in_use);
+        reused.filter(move |(_, lost)| !is_kept(lost)).map(|(seq, _)| *seq)
     }
 
     /// Returns what the stream has at a sequence.

@@ -130,6 +130,9 @@ fn orders_that_only_a_follower_keeps_are_drawn_as_lost_and_its_replica_as_diverg
     // The row has no room for every cell, and keeps the first that differs.
     assert_eq!(seqs_where(&mut scene, |cell| cell.differs), [vec![], vec![3], vec![]]);
     assert_eq!(scene.world.results().count(Count::Lost), 2);
+    let rows = scene.stream_row("ORDERS").replicas;
+    let has_plate: Vec<bool> = rows.iter().map(|row| row.lost_plate.is_some()).collect();
+    assert_eq!(has_plate, [true, false, true], "n2 has not lost them");
 }
 
 #[test]
