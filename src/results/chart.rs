@@ -31,7 +31,7 @@ pub(super) fn Charts(tab: Tab) -> impl IntoView {
             </ol>
             <For each=kinds key=|kind| kind.title children=slot/>
             <p class="results__empty" hidden=move || !charts.read().is_empty()>
-                "Charts appear here when a stream acknowledges a message."
+                "Charts appear here when a stream acknowledges your next publish."
             </p>
         </div>
     }

@@ -117,10 +117,11 @@ fn add_needs(shown: &Shown, region: &str, steps: &mut Vec<Step>) -> Vec<String> 
             }
             steps.push(Step::File { name, size: size.unwrap_or(FILE_SIZE) });
         }
-        "request" if !command.arg(0).starts_with('$') => {
-            if !matches!(shown.expectation, Expectation::Fails(_)) {
-                steps.push(run(&["reply", command.arg(0), "an answer"]));
-            }
+        "request"
+            if !command.arg(0).starts_with('$')
+                && !matches!(shown.expectation, Expectation::Fails(_)) =>
+        {
+            steps.push(run(&["reply", command.arg(0), "an answer"]));
         }
         "consumer next" if !matches!(shown.expectation, Expectation::Fails(_)) => {
             // The world's own workers may have left nothing to do.

@@ -152,7 +152,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
   });
   await follow("a design's beginning", '#build a[href$="?tab=console"]', async (tab) => {
     await started(tab);
-    await expect(tab.locator("#console-input")).toBeVisible();
+    await expect(tab.locator("#console-input")).toBeFocused();
   });
   await follow("the choice of links", '#build a[href^="talk-"]', opens);
   await follow("the way to real servers", '#build a[href^="guide-"]', (tab) =>

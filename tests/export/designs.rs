@@ -53,7 +53,8 @@ fn expected(design: &World, files: &[ExportFile], port: u16) -> Value {
             publishes.push(json!({ "url": url, "subject": subject }));
         }
     }
-    world.run_until(world.now() + Span::secs(20));
+    // A stream that was created before its origins has to try them again.
+    world.run_until(world.now() + Span::secs(90));
     let assets = worlds::configurations(design).into_iter().map(|((region, name, consumer), config)| {
         let stream = world.stream(world.cluster_id(&region).expect(&region), &name).expect(&name);
         let messages = stream.best().expect(&name).stream.store().len();

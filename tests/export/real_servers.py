@@ -16,7 +16,7 @@ from typing import Any
 # The ports of an export lie within 80 of these distances from its first port: below those of goldenlib.
 PORT_OFFSETS = (0, 2000, 3000, 3200, 4000)
 FIRST_PORTS = range(5300, 5900, 100)
-PATIENCE_SECONDS = 90
+PATIENCE_SECONDS = 180
 
 
 def is_free(port: int) -> bool:

@@ -57,6 +57,8 @@ for (const file of readdirSync(FOLDER)) {
   test(`only a repaired program passes ${file}`, async (t) => {
     const simulation = new Simulation(FOLDER + file);
     t.after(() => simulation.close());
+    // A step may run commands before its exercise.
+    while ((await simulation.command({ do: "tick", count: 100 })).playing);
     const expected = EXPECTED[file];
     const wrong = expected.wrong.map(([change, why]) => [change(start), why]);
     for (const [code, why] of [[start, expected.start], ["pass", expected.nothing], ...wrong]) {

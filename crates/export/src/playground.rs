@@ -76,6 +76,10 @@ fn app_line(app: ProcId, world: &World) -> Option<String> {
                 settings.push((name, value));
             }
         }
+        // In a file, a worker creates its consumer unless this says otherwise.
+        if matches!(&**behaviour, Behaviour::Worker(worker) if worker.create.is_none()) {
+            settings.push(("create", "no".to_owned()));
+        }
         behaviour.kind()
     } else if let Some((subject, text)) = spec.publishes.clone() {
         settings.extend([("subject", subject), ("text", text)]);

@@ -221,7 +221,14 @@ impl Code {
                 if is_connect_line && let Some(region) = &self.region {
                     let comment_prefix = language.comment();
                     program.push_str(
-                        &[&indent, comment_prefix, " A server in ", region, ".\n"].concat(),
+                        &[
+                            &indent,
+                            comment_prefix,
+                            " Use the address of a server in ",
+                            region,
+                            ".\n",
+                        ]
+                        .concat(),
                     );
                 }
                 if !line.is_empty() {

@@ -14,7 +14,7 @@ use windtunnel_player::{OpenError, Opened, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 
 use super::{Loader, OtherTab};
-use crate::browser::url_options::{is_framed, is_revisit, replace_address};
+use crate::browser::url_options::{UrlOptions, is_framed, is_revisit, replace_address};
 use crate::state::autosave::{Session, is_kept_by_host};
 use crate::state::content::{Fetched, OpenTarget, Start, ThirdParty, not_restored};
 use crate::state::work_store::Slot;
@@ -173,13 +173,13 @@ impl Loader {
             // The controls of the new playground come into view.
             self.panels.tab.update(|open| _ = open.take_if(|tab| tab.is_for_typing()));
         }
-        let is_for_tutorials = target.file() == Some(playground::EMPTY) && !is_framed();
+        let is_for_typing = match self.panels.open().tab {
+            None => target.file() == Some(playground::EMPTY),
+            // Without the focus, the first letters would be shortcuts.
+            Some(tab) => tab == DrawerTab::Console && UrlOptions::read().tab.is_some(),
+        };
         let is_restored = work.is_some() && !matches!(target.start, Start::Switch);
-        if is_for_tutorials
-            && !is_restored
-            && self.panels.open().tab.is_none()
-            && self.panels.offers(DrawerTab::Console)
-        {
+        if is_for_typing && !is_framed() && !is_restored && self.panels.offers(DrawerTab::Console) {
             player.prompt.set(Some(String::new()));
         }
         let mut comparison = target.link().cloned();

@@ -74,7 +74,10 @@ fn code_names_the_region_that_it_is_for() {
         console.enter(line);
         let code = samples::latest(&console.world).expect(line);
         let program = code.program(Language::Python);
-        assert!(program.contains(&format!("    # A server in {region}.\n")), "{program}");
+        assert!(
+            program.contains(&format!("    # Use the address of a server in {region}.\n")),
+            "{program}"
+        );
         let command = code.text_within(Language::Cli, usize::MAX);
         assert_eq!(command.contains("--js-domain eu"), region == "eu", "{command}");
         // What is shown can be typed.
