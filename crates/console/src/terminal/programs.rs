@@ -93,14 +93,12 @@ pub(super) fn plan(command: &Command, session: &Session) -> Plan {
                 "Drop it on the console first.",
             );
         };
-        return match file.bytes.as_deref().filter(|_| file.size <= MAX_TEXT_BYTES) {
-            None => refuse("a script can have up to 1 MiB here", "Split it."),
-            Some(bytes) => match windtunnel_text::decode(bytes) {
-                Ok(text) => Plan::Script(text),
-                Err(why) => {
-                    refuse(&format!("{path} cannot run: {why}"), "Drop it again after that.")
-                }
-            },
+        if file.size > MAX_TEXT_BYTES {
+            return refuse("a script can have up to 1 MiB here", "Split it.");
+        }
+        return match windtunnel_text::decode(file.bytes.as_deref().unwrap_or_default()) {
+            Ok(text) => Plan::Script(text),
+            Err(why) => refuse(&format!("{path} cannot run: {why}"), "Then drop the file again."),
         };
     }
     match (
