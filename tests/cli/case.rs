@@ -25,7 +25,7 @@ const ELECTION_TIME: Span = Span::secs(15);
 /// The size of a file that a line names, unless it gives a size or a text.
 const FILE_SIZE: u64 = 1_000;
 
-/// How a line has ended.
+/// The outcome of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Outcome {

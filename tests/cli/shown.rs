@@ -29,7 +29,7 @@ const PRESS_TIME: Span = Span::secs(20);
 /// The number of messages that are selected at each end of a stream.
 const SELECTED_MESSAGES: usize = 2;
 
-/// What the site lets a reader expect of a line.
+/// The outcome that the site promises for a line.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Expectation {
     Succeeds,
@@ -69,7 +69,7 @@ pub(crate) struct Site {
     pub(crate) shown: Vec<Shown>,
     /// The commands of controls, with their placeholders, each with its file.
     pub(crate) templates: Vec<(String, CommandLine)>,
-    /// What could not be read or played.
+    /// The errors from reading or playing the content.
     pub(crate) errors: Vec<String>,
 }
 

@@ -1,4 +1,4 @@
-//! What a world stores, as JSON, and the steps that store about the same on healthy servers without apps.
+//! The state of a world as JSON, and the steps that store about the same on healthy servers without apps.
 //!
 //! The copy need not be exact: the console and the real CLI both start from it.
 
@@ -35,7 +35,7 @@ pub(crate) enum Step {
     Run { region: String, words: Vec<String> },
 }
 
-/// What to leave out of a copy, or to leave as it is.
+/// The parts of a world that a copy omits or leaves unchanged.
 pub(crate) struct Omissions {
     /// The stream, or the stream and its consumer, that the line is going to create.
     pub(crate) created: Option<(ClusterId, String, Option<String>)>,
@@ -127,7 +127,7 @@ pub(crate) fn copy(world: &World, omissions: &Omissions) -> Vec<Step> {
         }
         let messages = best.stream.store().iter_from(0);
         if let Some(store) = name.strip_prefix("OBJ_") {
-            // Chunks are not text, so objects are put anew.
+            // Chunks are not text, so objects are put again.
             let metas =
                 messages.filter_map(|it| ObjectInfo::read(&it.payload, Dialect::Python).ok());
             let objects: BTreeMap<String, ObjectInfo> =

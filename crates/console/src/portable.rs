@@ -8,7 +8,7 @@ use crate::commands::{ArgumentKind, Flag, NATS, real};
 use crate::format::parse_bytes;
 use crate::parse::split_prompt;
 
-/// What becomes of a flag and its value.
+/// The form of a flag and its value for the real CLI.
 enum Rewrite {
     Keep,
     Value(String),

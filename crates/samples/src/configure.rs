@@ -195,7 +195,7 @@ fn bucket(name: &str, now: &Value, was: Option<&Value>) -> Option<Code> {
     let edits = differences(now, &serde_json::from_str(&request).ok()?)?;
     let has_history = (1..=MAX_HISTORY).contains(&config.max_msgs_per_subject);
     if let Some(was) = was {
-        // `nats kv edit` makes the whole configuration anew.
+        // `nats kv edit` replaces the whole configuration.
         let is_usual = has_history && edits.is_empty() && is_usual_change(&BUCKET, now, was);
         return Some(edit(&js::UPDATE_BUCKET, &BUCKET, name, [now, was], is_usual));
     }

@@ -1,4 +1,4 @@
-//! Whether a language can write a value. If it cannot, a sample falls back to a lower-level call.
+//! Decides whether a language can write a value. If not, a sample falls back to a lower-level call.
 
 use serde_json::Value;
 

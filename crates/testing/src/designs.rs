@@ -21,7 +21,7 @@ pub enum Links {
 /// A design of two or three regions and 6 to 14 streams, among them buckets, stores, mirrors and aggregates.
 #[derive(Debug, Clone)]
 pub struct Design {
-    /// How its regions are linked.
+    /// The kind of the links between its regions.
     pub links: Links,
     /// The names of its regions.
     pub regions: &'static [&'static str],

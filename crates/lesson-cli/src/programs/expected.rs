@@ -1,4 +1,4 @@
-//! What the engine holds before and after a call, and what it has answered, as JSON.
+//! The engine's streams before and after a call, and the call's answer, as JSON.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

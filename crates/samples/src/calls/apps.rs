@@ -254,7 +254,7 @@ for {
     },
 };
 
-/// What a [`WORKER`] does with a message. A sleep stands for its work.
+/// The code with which a [`WORKER`] handles a message. A sleep stands for the work.
 pub(crate) static PROCESS: Cells = Cells {
     python: r#"print(msg.data)
 ~signals:for _ in range($signals):

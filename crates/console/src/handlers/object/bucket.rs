@@ -46,7 +46,7 @@ pub(crate) fn edit(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Handler
     };
     let mut config = StreamConfig::clone(&info.config);
     config.metadata.retain(|name, _| !name.starts_with("_nats."));
-    // The Go client builds the configuration anew, so the server chooses this again.
+    // The Go client builds a new configuration, so the server chooses the default again.
     config.duplicate_window = 0;
     apply_flags(&mut config, invocation);
     let endpoint = format!("STREAM.UPDATE.{}", name::stream(bucket));

@@ -16,7 +16,7 @@ use crate::server::{Context, Frame, GroupEntry, GroupRaft, Timer};
 
 use super::HostedStream;
 
-/// What a replica remembers of the last message that it has stored for its consumers.
+/// A replica's record of the last message that it has stored for its consumers.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Burst {
     stored_at: Option<Time>,
