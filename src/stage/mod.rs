@@ -7,6 +7,7 @@
 mod cut;
 mod dragging;
 mod dropping;
+mod flow_choices;
 mod focus;
 mod gestures;
 pub(crate) mod live_region;
@@ -26,6 +27,7 @@ use super::state::handle::PlayerHandle;
 use super::state::overlays::Overlays;
 use super::widgets::svg::Drawing;
 use dropping::Dropping;
+use flow_choices::FlowBar;
 use gestures::Gestures;
 use pan_zoom::PanZoom;
 use selection::Selection;
@@ -107,8 +109,16 @@ pub(crate) fn Stage() -> impl IntoView {
         </svg>
     }
     .into_any();
+    let has_flow_bar = Memo::new(move |_| player.model.read().flow_choices.is_some());
     view! {
-        <div class="stage__window" translate="no" tabindex="-1" on:keydown=move |event| pan_zoom.on_key(&event)>
+        <FlowBar/>
+        <div
+            class="stage__window"
+            class:lowered=has_flow_bar
+            translate="no"
+            tabindex="-1"
+            on:keydown=move |event| pan_zoom.on_key(&event)
+        >
             {drawing}
             <ZoomControls zoom=zoom/>
         </div>

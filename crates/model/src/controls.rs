@@ -80,3 +80,32 @@ impl ControlsView {
         kind.is_clicked().then_some(&refusal.why)
     }
 }
+
+/// The control *Show* of a world whose flows do not fit on the stage together. It stands above the picture.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FlowChoices {
+    /// A choice for each flow, and then *All*.
+    pub all: Vec<FlowChoice>,
+    /// The index of the one that is shown.
+    pub shown: usize,
+    /// True if they do not fit into one line, so that a menu has them.
+    pub is_menu: bool,
+}
+
+/// A flow that the user can choose, or all of them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FlowChoice {
+    /// The name of the flow.
+    pub label: String,
+    /// The value that chooses it.
+    pub value: String,
+}
+
+impl FlowChoices {
+    /// The name under which the choice is made and saved. No control of a file can have it.
+    pub const NAME: &str = "show:";
+    /// The value of *All*. No stream can have this name.
+    pub const ALL: &str = "*";
+    /// The height that the control takes from the stage, in pixels.
+    pub const HEIGHT: f64 = 34.0;
+}

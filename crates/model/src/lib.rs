@@ -140,6 +140,8 @@ pub struct ViewModel {
     pub playground: Option<Arc<controls::PlaygroundView>>,
     /// The controls of the playground, or of the lesson's step.
     pub controls: Option<Arc<controls::ControlsView>>,
+    /// The choice between the flows of a world that is too large for the stage.
+    pub flow_choices: Option<Arc<controls::FlowChoices>>,
     /// The status table of the playground or the lesson.
     pub status_table: Option<Arc<windtunnel_query::outages::availability::StatusTableView>>,
     /// The chart of the playground.

@@ -14,7 +14,7 @@ const MAX_NAMES: usize = 20;
 /// The names in a line such as `show: us-east/ORDERS shop`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShownNames {
-    /// The line of the file.
+    /// The line of the file; 0 if no file has these names.
     line: u32,
     /// Each is `CLUSTER/STREAM`, `STREAM` for that stream in every cluster, or `APP`.
     names: Arc<[String]>,
@@ -27,6 +27,12 @@ impl ShownNames {
             bail!(line, "name 1 to {MAX_NAMES} streams or apps, such as us-east/ORDERS");
         }
         Ok(Self { line, names })
+    }
+
+    /// Returns the names that show a stream with its copies, as the line `show: CLUSTER/STREAM` would.
+    pub fn for_stream(world: &World, stream: &StreamName) -> Self {
+        let name = format!("{}/{}", world.past().cluster_name(stream.cluster), stream.name);
+        Self { line: 0, names: [name].into() }
     }
 
     /// Returns the names as the author wrote them.

@@ -89,7 +89,7 @@ impl Player {
         Self {
             reading: Reading::default(),
             view: ViewState::new(
-                playback.timeline.world().topology(),
+                playback.timeline.history().start(),
                 playback.lesson.playthrough().map(|play| &**play.lesson()),
             ),
             playback,
@@ -162,6 +162,7 @@ impl Player {
 
     /// Returns the picture of the world at the cursor. `is_playing` is true if it moves, or is about to.
     fn picture(&mut self, is_playing: bool) -> ViewModel {
+        self.view.offer_flows(&mut self.playback);
         self.reading.update(&self.playback, self.runner.is_showing());
         let chosen = self.caption_candidates().choose(is_playing);
         self.view.view_model(&mut self.playback, &self.runner, chosen, is_playing)

@@ -9,6 +9,7 @@ use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{ClusterId, ConsumerView, Input, StreamView};
 
 use crate::names::Names;
+use crate::streams::overlap::reached_clusters;
 
 /// The number of an application's latest calls or messages that are looked at.
 const MAX_LOOK_BACK: usize = 12;
@@ -43,9 +44,55 @@ impl Uses {
         streams: &[StreamView<'_>],
         consumers: &[ConsumerView<'_>],
     ) -> Self {
+        let cluster = names.world().cluster_of(app);
+        Self::find(names, app, consumers, |wanted| stream_storing(streams, cluster, wanted))
+    }
+
+    /// Does what [`Self::new`] does, but also finds the streams of other regions that store its messages.
+    pub fn anywhere(names: Names<'_>, app: ProcId, streams: &[StreamView<'_>]) -> Self {
+        let own = names.world().cluster_of(app);
+        Self::find(names, app, &[], |wanted| {
+            let all = names.world().topology().cluster_ids();
+            own.into_iter().chain(all).find_map(|at| stream_storing(streams, Some(at), wanted))
+        })
+    }
+
+    /// Returns the streams of other regions that an application with these local uses writes or reads: by
+    /// name in a super-cluster, or by a subject that the links between them carry.
+    pub fn remote<'a, 'w>(
+        &self,
+        names: Names<'_>,
+        app: ProcId,
+        streams: &'a [StreamView<'w>],
+    ) -> Vec<&'a StreamView<'w>> {
+        let world = names.world();
+        let Some(own) = world.cluster_of(app) else { return Vec::new() };
+        let mut by_subject = Self::anywhere(names, app, streams).writes;
+        by_subject.retain(|name| !self.writes.contains(name));
+        let is_used = |stream: &&StreamView<'_>| {
+            let is_reached = |subject: &String| {
+                reached_clusters(world, subject, own).iter().any(|(at, _)| *at == stream.cluster)
+            };
+            let is_named = self.names().any(|name| name == stream.name);
+            (is_named && stream.jetstream == world.jetstream_of(app))
+                || (by_subject.contains(stream.name) && stream.subjects().iter().any(is_reached))
+        };
+        streams.iter().filter(|it| it.cluster != own).filter(is_used).collect()
+    }
+
+    /// Returns the names of all its streams.
+    pub fn names(&self) -> impl Iterator<Item = &Arc<str>> {
+        self.writes.iter().chain(self.reads.iter().map(|it| &it.stream))
+    }
+
+    fn find(
+        names: Names<'_>,
+        app: ProcId,
+        consumers: &[ConsumerView<'_>],
+        stream_storing: impl Fn(&str) -> Option<Arc<str>> + Copy,
+    ) -> Self {
         let world = names.world();
         let cluster = world.cluster_of(app);
-        let stream_storing = |wanted: &str| stream_storing(streams, cluster, wanted);
         let Some(client) = world.client(app) else {
             // A program or an outside connection has no configuration here, so its traffic is used.
             let mut latest = world.latest_messages_of(app).take(MAX_LOOK_BACK);

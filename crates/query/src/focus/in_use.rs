@@ -8,7 +8,7 @@ use windtunnel_engine::kernel::{EventKind, ProcId};
 use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::server::Frame;
-use windtunnel_engine::world::{NodeInput, Role, StreamView, World};
+use windtunnel_engine::world::{JetStreamId, NodeInput, Role, StreamView, World};
 
 use crate::Entity;
 
@@ -58,19 +58,23 @@ pub fn last_stream(world: &World, app: ProcId) -> Option<Entity> {
 }
 
 /// Returns the stream that a subject of JetStream names, or that stores any other subject.
-fn addressed_stream<'a, 'w>(
+pub(super) fn addressed_stream<'a, 'w>(
     world: &World,
     streams: &'a [StreamView<'w>],
     app: ProcId,
     subject: &str,
 ) -> Option<&'a StreamView<'w>> {
     let api = subject.strip_prefix("$JS.").and_then(|rest| rest.split_once('.'));
-    let domain = api.and_then(|(domain, _)| world.cluster_with_domain(domain));
-    let jetstream =
-        domain.map_or_else(|| world.jetstream_of(app), |at| world.topology().jetstream_of(at));
+    let jetstream = jetstream_for(world, app, api.map(|(domain, _)| domain));
     let is_meant = |stream: &&StreamView<'_>| match api {
         Some((_, rest)) => subject::tokens(rest).any(|token| token == &**stream.name),
         None => stream.subjects().iter().any(|pattern| subject::matches(pattern, subject)),
     };
     streams.iter().filter(is_meant).min_by_key(|stream| stream.jetstream != jetstream)
+}
+
+/// Returns the JetStream that has a domain, or else that of an application.
+pub(super) fn jetstream_for(world: &World, app: ProcId, domain: Option<&str>) -> JetStreamId {
+    let cluster = domain.and_then(|domain| world.cluster_with_domain(domain));
+    cluster.map_or_else(|| world.jetstream_of(app), |at| world.topology().jetstream_of(at))
 }

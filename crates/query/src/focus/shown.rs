@@ -57,13 +57,21 @@ impl<'a> Shown<'a> {
         if matches!(role, Some(Role::Program | Role::Wire)) {
             return false;
         }
-        if uses.writes.is_empty() && uses.reads.is_none() {
-            // No flow would ever show a core subscriber, or a console that only manages streams.
-            return role == Some(Role::Publisher);
+        let world = self.names.world();
+        let Some(cluster) = world.cluster_of(app) else { return true };
+        if uses.names().next().is_some() {
+            // In a super-cluster, the stream may be in another region.
+            let home = |name: &str| world.stream(cluster, name).map_or(cluster, |it| it.cluster);
+            return uses.names().all(|name| self.hides_stream(home(name), name));
         }
-        let Some(cluster) = self.names.world().cluster_of(app) else { return true };
-        let mut used = uses.writes.iter().chain(uses.reads.iter().map(|it| &it.stream));
-        used.all(|name| self.hides_stream(cluster, name))
+        // No flow would ever show a core subscriber, or a console that only manages streams.
+        if role != Some(Role::Publisher) {
+            return false;
+        }
+        let streams = world.streams();
+        uses.remote(self.names, app, &streams)
+            .iter()
+            .all(|it| self.hides_stream(it.cluster, it.name))
     }
 
     fn things(&self) -> impl Iterator<Item = &Entity> {

@@ -57,7 +57,7 @@ fn shared_leaf_link<'a>(
 
 /// Returns the clusters that a publish in the cluster `from` reaches, each with the last leaf link that it
 /// crosses.
-fn reached_clusters<'a>(
+pub(crate) fn reached_clusters<'a>(
     world: &'a World,
     subject: &str,
     from: ClusterId,

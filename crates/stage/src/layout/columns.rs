@@ -33,7 +33,13 @@ pub(super) fn column_rows(cluster: &ClusterSlots, width: f64, form: &Form) -> Ve
         // The lines of a stream and of its mirrors have the same order in all regions.
         let original = if are_lines { stream.original.as_ref() } else { None };
         let original = original.map(|(cluster, name)| (name_order(name), *cluster));
-        (stream.rank, stream.bucket().is_some(), original, name_order(&stream.name))
+        (
+            stream.rank,
+            stream.place_in_flow,
+            stream.bucket().is_some(),
+            original,
+            name_order(&stream.name),
+        )
     });
     let is_compared = |slot: &mut usize| {
         let stream = &cluster.streams[*slot];
@@ -61,8 +67,8 @@ fn add_rank(cluster: &ClusterSlots, peers: &mut [usize], width: f64, rows: &mut 
     let min_width = if has_bucket { MIN_BUCKET_WIDTH } else { MIN_STREAM_WIDTH };
     // Arrows from other regions to a lower stream must pass on both sides of these streams.
     let rank = cluster.streams[peers[0]].rank;
-    let arrows_pass_by =
-        cluster.streams.iter().any(|it| it.needs.has_remote_origin && it.rank > rank);
+    let arrows_pass_by = !cluster.has_corridor
+        && cluster.streams.iter().any(|it| it.needs.has_remote_origin && it.rank > rank);
     let has_room = width / 2.0 >= peers.len() as f64 * (min_width + GUTTER);
     let margin = if arrows_pass_by && has_room { width / 4.0 } else { 0.0 };
     let width = width - 2.0 * margin;
@@ -70,7 +76,7 @@ fn add_rank(cluster: &ClusterSlots, peers: &mut [usize], width: f64, rows: &mut 
     // If a rank takes several rows, the origins go into the last, which is nearest to their copies.
     let is_origin = |slot: &usize| cluster.streams[*slot].needs.is_origin;
     let mut first_row = per_row;
-    if peers.len() > per_row && peers.iter().any(is_origin) {
+    if peers.len() > per_row && !cluster.has_corridor && peers.iter().any(is_origin) {
         peers.sort_by_key(is_origin);
         first_row = (peers.len() - 1) % per_row + 1;
     }

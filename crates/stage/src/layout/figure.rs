@@ -50,6 +50,7 @@ impl Slots {
         for cluster in &mut self.clusters {
             cluster.framing = framing;
             cluster.has_keys_alone = self.draw.keys;
+            cluster.has_corridor = self.flow_view == super::FlowView::One;
         }
     }
 

@@ -15,7 +15,7 @@ use super::streams::{
 };
 use super::{
     ClusterLayout, FOOTER_HEIGHT, Point, REGION_PADDING, Rect, RegionRole, TIGHT_PADDING,
-    app_column, readers,
+    app_column, corridor, readers,
 };
 
 /// The height of the header with the name and the servers.
@@ -55,6 +55,10 @@ const SLIM_KEY_ROW: f64 = 32.0;
 const WIDE_HUB_WIDTH: f64 = 600.0;
 /// The place of a hub's apps, as a fraction of its width: between the links of its last two spokes.
 const HUB_APPS_AT: f64 = 0.75;
+/// The same in a hub with a corridor, which begins there.
+const HUB_APPS_BEFORE_CORRIDOR: f64 = 0.56;
+/// The extra distance between rows beside a corridor, through which arrows reach it.
+const CORRIDOR_ROW_GAP: f64 = 6.0;
 /// The room for the arrow that comes down in a hub, after the longest name.
 const DESCENT_WIDTH: f64 = 20.0;
 
@@ -121,7 +125,11 @@ impl<'a> Folded<'a> {
         let inner_width = width - 2.0 * padding;
         let left_writers = left_writers_width(cluster, inner_width, form);
         let indent = left_writers.map_or(0.0, |width| width + LEFT_ARROW_LENGTH);
-        let mut rows = column_rows(cluster, inner_width - indent, form);
+        let mut rows = if cluster.has_corridor && left_writers.is_none() {
+            corridor::rows(cluster, width, padding, form, position)
+        } else {
+            column_rows(cluster, inner_width - indent, form)
+        };
         for column in rows.iter_mut().flatten() {
             column.x += indent;
         }
@@ -300,6 +308,14 @@ impl<'a> Folded<'a> {
         form
     }
 
+    /// Returns whether its servers follow its name. At the right, they would block a spoke's link.
+    fn has_servers_at_left(&self) -> bool {
+        self.position == RegionRole::Hub
+            && self.cluster.has_corridor
+            && self.cluster.links.len() > 1
+            && self.width >= WIDE_HUB_WIDTH
+    }
+
     /// Returns the x coordinates of the centres of its servers.
     fn servers(&self) -> impl Iterator<Item = f64> {
         let count = self.cluster.servers;
@@ -312,6 +328,8 @@ impl<'a> Folded<'a> {
         let step = (room / count.max(1) as f64).min(SERVER_PITCH.end);
         let left = if is_wrapped {
             self.padding
+        } else if self.has_servers_at_left() {
+            name_end(self.cluster) + cards::CARD_GAP
         } else {
             self.width - 6.0 - self.cluster.framing.button_width() - step * count as f64
         };
@@ -343,6 +361,12 @@ impl<'a> Folded<'a> {
         };
         let servers = self.servers().next().unwrap_or(width) - SERVER_RADIUS - cards::CARD_GAP;
         let mut header_gap = name_end(cluster) + cards::CARD_GAP..servers;
+        if self.has_servers_at_left()
+            && let Some(last) = self.servers().last()
+        {
+            header_gap =
+                last + SERVER_RADIUS + cards::CARD_GAP..width - 2.0 * super::FOLD_BUTTON_SIZE;
+        }
         let mut full_width = padding..width - padding;
         if self.position == RegionRole::Hub {
             let names_end = name_end(cluster).max(padding + name_room(cluster));
@@ -411,6 +435,7 @@ impl<'a> Folded<'a> {
         match self.position {
             RegionRole::Free => {}
             RegionRole::Spoke | RegionRole::SlimSpoke => return width / 2.0,
+            RegionRole::Hub if cluster.has_corridor => return HUB_APPS_BEFORE_CORRIDOR * width,
             RegionRole::Hub => return HUB_APPS_AT * width,
         }
         // A console appears late, and should not push the other writers aside.
@@ -445,7 +470,8 @@ impl<'a> Folded<'a> {
         } else {
             COPY_ARROW_STRETCH / 3.0
         };
-        self.form.arrow + 3.0 + label + extra_length * stretch.below
+        let passage = if self.cluster.has_corridor { CORRIDOR_ROW_GAP } else { 0.0 };
+        self.form.arrow + 3.0 + passage + label + extra_length * stretch.below
     }
 
     /// Returns the room that the labels of the arrows into a row's streams need above it.

@@ -134,6 +134,22 @@ pub(super) const AROUND_HUB: [Form; 4] = [
     Form { cell_lines: 1, narrow_cell_lines: 1, cards: CardSize::Low, ..LOW_PLAIN },
 ];
 
+const LOW_FLOW: Form = Form { arrow: 12.0, ..LOW };
+const LOWEST_FLOW: Form = Form { cell_lines: 1, status_rows: 0, max_key_rows: 5, ..LOW_FLOW };
+
+/// The forms of a flow that is derived from the world. None of them gives up a lane.
+pub(super) const ONE_FLOW: [Form; 9] = [
+    ROOMY,
+    USUAL,
+    SMALL_CARDS,
+    COMPACT,
+    Form { bucket: BucketView::WithSwitch, status_rows: 1, max_key_rows: 8, ..COMPACT },
+    Form { cards: CardSize::TwoLines, max_key_rows: 5, ..LOW_FLOW },
+    Form { max_key_rows: 5, ..LOW_FLOW },
+    LOWEST_FLOW,
+    Form { narrow_cell_lines: 1, bucket: BucketView::KeysOnly, max_key_rows: 3, ..LOWEST_FLOW },
+];
+
 const FIGURE: Form = Form { key_row: 23.0, arrow: 16.0, link: 52.0, ..USUAL };
 const SMALL_FIGURE: Form = Form { link: 48.0, ..SMALL_CARDS };
 const LOWEST_FIGURE: Form =

@@ -4,15 +4,16 @@
 //! and on the contents only if these need more room or the hub is empty, so that regions move little.
 //! On a phone it also serves small worlds, whose spokes would otherwise stand below each other.
 //! It is also used for a copy between two spokes, and for a figure that plain rows would make too tall.
+//! A flow that is derived from the world gets it with two regions too, and with spokes that have gateways.
 
 use windtunnel_engine::world::ClusterId;
 
 use super::folded::Folded;
 use super::form::{Form, Stretch};
-use super::regions::{MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
+use super::regions::{LINKED_GAP, MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
 use super::{
-    ClusterLayout, FIGURE_PAD, Layout, MAX_SCALE, PASSAGE_HEIGHT, Rect, RegionRole, Slots,
-    TIGHT_PADDING, VERTICAL_MARGIN,
+    ClusterLayout, FIGURE_PAD, FlowView, Layout, MAX_SCALE, PASSAGE_HEIGHT, Rect, RegionRole,
+    Slots, TIGHT_PADDING, VERTICAL_MARGIN,
 };
 
 /// The stage that the picture needs. On a larger one, it is enlarged.
@@ -57,6 +58,8 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
     } else {
         (PAD, UNLINKED_GAP)
     };
+    let are_linked = spokes.iter().any(|it| clusters[*it].links.iter().any(|to| *to != hub));
+    let gap = if are_linked && window.w >= super::SMALL_STAGE_WIDTH { LINKED_GAP } else { gap };
     let spoke_width = ((window.w - 2.0 * margin + gap) / count - gap).max(MIN_SPOKE_WIDTH);
     let hub_width = count * (spoke_width + gap) - gap;
     let is_slim = spoke_width < MIN_PANEL_WIDTH;
@@ -77,7 +80,8 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
         (RegionRole::Spoke, MIN_LINK_LENGTH)
     };
     let link = ((window.h - HEIGHT_WITHOUT_LINKS) / 4.0).clamp(min_link, MAX_LINK_LENGTH);
-    let room = window.h - 2.0 * VERTICAL_MARGIN - link - PASSAGE_HEIGHT;
+    let room_beside = |link: f64| window.h - 2.0 * VERTICAL_MARGIN - link - PASSAGE_HEIGHT;
+    let room = room_beside(link);
     let rows = |form: &'static Form| {
         let spoke = |id: &ClusterId| Folded::new(&clusters[*id], spoke_width, form, position, 0);
         let hub = Folded::new(&clusters[hub], hub_width, form, RegionRole::Hub, 0);
@@ -92,11 +96,21 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
         .map(rows)
         .find(|[upper, lower]| upper.min_height() + lower.min_height() <= room);
     let [upper, lower] = fitting.unwrap_or_else(|| rows(lowest));
+    let least = upper.min_height() + lower.min_height();
+    let is_derived = slots.flow_view == FlowView::One;
+    // Before a flow grows beyond the stage, its links get shorter.
+    let link = if is_derived { (link - (least - room).max(0.0)).max(min_link) } else { link };
+    let room = room_beside(link);
     let hub_share = if clusters[hub].streams.is_empty() { EMPTY_HUB_SHARE } else { HUB_SHARE };
     let upper_stretch = if slots.is_figure() { SPOKE_STRETCH_IN_FIGURE } else { 0.0 };
-    let lower_height = (hub_share * window.h - PASSAGE_HEIGHT)
-        .min(room - upper.height(upper_stretch))
-        .max(lower.min_height());
+    let wanted = if is_derived {
+        // Most of its streams may be in either row, so the arrows of both get longer alike.
+        let fraction = share(room - least, upper.height(1.0) + lower.height(1.0) - least);
+        f64::midpoint(lower.height(fraction), room - upper.height(fraction))
+    } else {
+        hub_share * window.h - PASSAGE_HEIGHT
+    };
+    let lower_height = wanted.min(room - upper.height(upper_stretch)).max(lower.min_height());
     let upper_height = (room - lower_height).max(upper.min_height());
 
     let mut placed = vec![ClusterLayout::default(); clusters.len()];
@@ -122,6 +136,14 @@ fn shows_relay(slots: &Slots) -> bool {
 /// any rank.
 fn hub_and_spokes(slots: &Slots) -> Option<(ClusterId, Vec<ClusterId>)> {
     let mut tiers = slots.tiers();
+    if slots.flow_view == FlowView::One {
+        let [spokes, hub] = &tiers[..] else { return None };
+        let [hub] = hub[..] else { return None };
+        return (spokes.len() <= MAX_PANELS_PER_ROW).then(|| (hub, spokes.clone()));
+    }
+    if slots.flow_view == FlowView::All {
+        return None;
+    }
     if shows_relay(slots) {
         let is_spoke = |id: &ClusterId| slots.clusters[*id].links.len() < 2;
         let (spokes, hubs) = tiers.concat().into_iter().partition(is_spoke);

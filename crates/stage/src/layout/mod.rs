@@ -11,6 +11,7 @@
 mod app_column;
 mod cards;
 mod columns;
+mod corridor;
 mod figure;
 mod folded;
 mod form;
@@ -25,6 +26,7 @@ mod regions;
 pub(crate) mod routing;
 mod slots;
 mod streams;
+mod tiers;
 mod unfolded;
 
 use std::sync::Arc;
@@ -33,7 +35,8 @@ use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{LayoutHints, Point, Rect};
 
 use form::{
-    AROUND_HUB, CardSize, DETAILED, Form, SMALLEST_IN_PRESENTATION, Stretch, WITH_COLLAPSED_STREAMS,
+    AROUND_HUB, CardSize, DETAILED, Form, ONE_FLOW, SMALLEST_IN_PRESENTATION, Stretch,
+    WITH_COLLAPSED_STREAMS,
 };
 use regions::Regions;
 
@@ -42,12 +45,13 @@ pub(crate) use cards::{LOW_CARD_HEIGHT, TWO_LINE_CARD_HEIGHT, VALUE_LINE_HEIGHT}
 pub(crate) use lane_slots::{LaneSlot, Urgency};
 pub use lanes::{LanePlace, LanePlaces};
 pub(crate) use ranks::CopyEdge;
-pub use slots::{AppSide, Framing, Slots, Unfolding};
+pub use slots::{AppSide, FlowView, Framing, Slots, Unfolding};
 pub(crate) use slots::{CardBody, Row, RowScale, StreamNeeds};
 pub use streams::StreamRowPlace;
 pub(crate) use streams::{
     KEYS_HEADING_HEIGHT, KEYS_PAD, MAX_TOKEN_PITCH, STATUS_ROW_HEIGHT, cells_height,
 };
+pub(crate) use tiers::RankBasis;
 
 /// A stage is small if it is below this width.
 const SMALL_STAGE_WIDTH: f64 = 520.0;
@@ -58,7 +62,7 @@ const NARROW_PAD: f64 = 10.0;
 /// The same margin in a figure, which lines up with the text around it.
 const FIGURE_PAD: f64 = 1.0;
 /// The space at the left and right of a region's contents.
-const REGION_PADDING: f64 = 16.0;
+pub(crate) const REGION_PADDING: f64 = 16.0;
 /// The same space in a narrow region above a hub.
 const TIGHT_PADDING: f64 = 6.0;
 /// The height of a region's last line, which counts the streams that are not shown.
@@ -113,6 +117,11 @@ impl RegionRole {
     pub(crate) const fn is_spoke(self) -> bool {
         matches!(self, Self::Spoke | Self::SlimSpoke)
     }
+
+    /// Returns the distance from the right edge of a panel of this width to the place of its link.
+    fn link_inset(self, width: f64) -> f64 {
+        if self == Self::SlimSpoke { 18.0 } else { width / 4.0 }
+    }
 }
 
 /// The geometry of a cluster.
@@ -161,9 +170,7 @@ impl ClusterLayout {
 
     /// Returns the point at which the link of a spoke leaves it: at the right, clear of its last line.
     pub(crate) fn link_start(&self) -> Point {
-        let from_right =
-            if self.position == RegionRole::SlimSpoke { 18.0 } else { self.panel.w / 4.0 };
-        Point::new(self.panel.right() - from_right, self.panel.bottom())
+        Point::new(self.panel.right() - self.position.link_inset(self.panel.w), self.panel.bottom())
     }
 
     /// Returns the cards of all its apps.
@@ -226,8 +233,10 @@ impl Layout {
     fn best(slots: &Slots, folded: &[bool], hints: LayoutHints) -> Self {
         let clusters = &slots.clusters;
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
+        let is_one_flow = slots.flow_view == FlowView::One;
+        let around_hub: &[Form] = if is_one_flow { &ONE_FLOW } else { &AROUND_HUB };
         if !folded.contains(&false)
-            && let Some(layout) = hub::layout(slots, stage, &AROUND_HUB)
+            && let Some(layout) = hub::layout(slots, stage, around_hub)
         {
             return layout;
         }
@@ -248,10 +257,14 @@ impl Layout {
         let min_scale = scales(wanted_scale, 1.0).find(fits_presentation).unwrap_or(1.0);
         let has_many_streams = clusters.iter().map(|cluster| cluster.streams.len()).sum::<usize>()
             > MAX_UNCOLLAPSED_STREAMS;
-        let with_lines: &[Form] = if has_many_streams { &WITH_COLLAPSED_STREAMS } else { &[] };
+        let (detailed, with_lines): (&[Form], &[Form]) = match (is_one_flow, has_many_streams) {
+            (true, _) => (&ONE_FLOW, &[]),
+            (false, true) => (&DETAILED, &WITH_COLLAPSED_STREAMS),
+            (false, false) => (&DETAILED, &[]),
+        };
         // In a presentation, a card keeps the line that says what has happened to its app.
         let is_allowed = |form: &&Form| min_scale <= 1.0 || form.cards != CardSize::Low;
-        let forms = DETAILED.iter().chain(with_lines).filter(is_allowed);
+        let forms = detailed.iter().chain(with_lines).filter(is_allowed);
         let mut form = &DETAILED[0];
         let mut min_excess = f64::INFINITY;
         for candidate in forms {

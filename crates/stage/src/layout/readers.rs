@@ -15,6 +15,8 @@ const APP_ARROW_STRETCH: f64 = 44.0;
 const LANE_STRETCH: f64 = 14.0;
 /// The fraction of a stream's width that stays free for the arrows to its copies.
 const SHARE_FOR_COPIES: f64 = 0.24;
+/// The fraction of its width that its readers may take, if arrows reach a corridor beside them.
+const SHARE_BEFORE_CORRIDOR: f64 = 0.68;
 /// The minimum width of a stream whose lanes have their names at the left, and their apps at the right too.
 const MIN_WIDTH_FOR_NAMES: f64 = 480.0;
 const MIN_WIDTH_FOR_APPS: f64 = 580.0;
@@ -125,7 +127,13 @@ pub(super) fn place(
         }
     }
     let frame = place.rect;
-    let share = if stream.needs.is_origin { 1.0 - SHARE_FOR_COPIES } else { 1.0 };
+    let share = match stream.needs {
+        needs if cluster.has_corridor && (needs.is_origin || needs.is_copy) => {
+            SHARE_BEFORE_CORRIDOR
+        }
+        needs if needs.is_origin => 1.0 - SHARE_FOR_COPIES,
+        _ => 1.0,
+    };
     let y = frame.bottom() + form.arrow + APP_ARROW_STRETCH * stretch.below;
     groups.push(CardGroup::new(cluster, apps, share * frame.w, form).moved(Point::new(frame.x, y)));
     StreamWithReaders { stream: place, groups }

@@ -20,7 +20,7 @@ const MIN_PAIRED_PANEL_WIDTH: f64 = 165.0;
 /// The maximum number of panels side by side.
 pub(super) const MAX_PANELS_PER_ROW: usize = 3;
 /// The gap between panels that have a link and its label between them.
-const LINKED_GAP: f64 = 64.0;
+pub(super) const LINKED_GAP: f64 = 64.0;
 /// The gap between other panels.
 pub(super) const UNLINKED_GAP: f64 = 20.0;
 /// The extra length that spare room can add to the links between two rows.

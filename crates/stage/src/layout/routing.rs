@@ -22,6 +22,11 @@ const BEND_COST: f64 = 40.0;
 const USED_PORT_COST: f64 = 1_000.0;
 /// The cost factor for running on top of an arrow that leads elsewhere.
 const OVERLAP_COST_FACTOR: f64 = 6.0;
+/// The same for an arrow that avoids crossings, and its cost factor for the stretch in which it crosses.
+const STRICT_OVERLAP_COST_FACTOR: f64 = 60.0;
+const CROSSING_COST_FACTOR: f64 = 3.0;
+/// The cost factor for running on top of an arrow from the same origin.
+const TRUNK_COST_FACTOR: f64 = 0.5;
 /// The cost factor for running so close to an obstacle that the arrow crosses the arrow tips there.
 const NEAR_OBSTACLE_COST_FACTOR: f64 = 2.0;
 /// The most crossings that are searched for all arrows of a picture. Each arrow adds lines to the grid of the
@@ -66,13 +71,43 @@ pub(crate) struct Router {
     obstacles: Vec<Rect>,
     /// The paths that have been routed so far.
     drawn: Vec<Vec<Point>>,
+    /// The legs of arrows from the same origin, which the next arrow follows as far as it can.
+    trunk: Vec<Rect>,
+    /// True if an arrow takes a detour rather than cross another.
+    avoids_crossing: bool,
     /// The number of crossings in the grids of all searches so far.
     searched_crossings: usize,
 }
 
 impl Router {
     pub(crate) fn new(bounds: Rect, obstacles: Vec<Rect>) -> Self {
-        Self { bounds, obstacles, drawn: Vec::new(), searched_crossings: 0 }
+        Self {
+            bounds,
+            obstacles,
+            drawn: Vec::new(),
+            trunk: Vec::new(),
+            avoids_crossing: false,
+            searched_crossings: 0,
+        }
+    }
+
+    /// Returns the cheapest way between two ports that stays within `area`, without recording it. It shares
+    /// the paths of its `siblings`, and keeps off all others.
+    pub(crate) fn within(
+        &self,
+        area: Rect,
+        [from, to]: [&[Port]; 2],
+        walls: &[Rect],
+        siblings: &[Path],
+    ) -> Option<Vec<Point>> {
+        let near = self.obstacles.iter().filter(|it| it.grow(CLEARANCE).overlaps(&area));
+        let mut router = Self::new(area, near.copied().collect());
+        router.avoids_crossing = true;
+        router.drawn.clone_from(&self.drawn);
+        router.drawn.retain(|path| siblings.iter().all(|it| it.points() != path));
+        router.trunk =
+            siblings.iter().flat_map(Path::legs).map(|[a, b]| Rect::between(a, b)).collect();
+        router.search(from, to, walls)
     }
 
     /// Returns whether a horizontal or vertical line keeps clear of all obstacles. Its ends may touch them.
@@ -215,7 +250,7 @@ impl Grid {
             .map(|it| it.grow(OBSTACLE_DISTANCE))
             .chain(legs.iter().map(|it| it.grow(ARROW_GAP)));
         let ports = from.iter().chain(to).map(|port| Rect::around(port.outside, 0.0));
-        let boxes: Vec<Rect> = boxes.chain(ports).collect();
+        let boxes: Vec<Rect> = boxes.chain(ports).chain(router.trunk.iter().copied()).collect();
         let lines = |edges: fn(&Rect) -> [f64; 2]| {
             let [min, max] = edges(&router.bounds);
             let mut coordinates: Vec<f64> = boxes.iter().flat_map(edges).collect();
@@ -231,9 +266,19 @@ impl Grid {
             let near = obstacle.grow(2.0 * OBSTACLE_DISTANCE - 1.0);
             grid.set_cost(near, VERTICAL, NEAR_OBSTACLE_COST_FACTOR);
         }
+        let direction = |leg: &Rect| if leg.w > leg.h { HORIZONTAL } else { VERTICAL };
+        for leg in &router.trunk {
+            grid.set_cost(leg.grow(0.1), direction(leg), TRUNK_COST_FACTOR);
+        }
+        if router.avoids_crossing {
+            for leg in &legs {
+                grid.set_cost(leg.grow(0.1), direction(&leg.transposed()), CROSSING_COST_FACTOR);
+            }
+        }
+        let overlap =
+            if router.avoids_crossing { STRICT_OVERLAP_COST_FACTOR } else { OVERLAP_COST_FACTOR };
         for leg in legs {
-            let direction = if leg.w > leg.h { HORIZONTAL } else { VERTICAL };
-            grid.set_cost(leg.grow(ARROW_GAP / 2.0), direction, OVERLAP_COST_FACTOR);
+            grid.set_cost(leg.grow(ARROW_GAP / 2.0), direction(&leg), overlap);
         }
         for obstacle in obstacles {
             grid.set_cost(obstacle.grow(CLEARANCE), HORIZONTAL, f64::INFINITY);

@@ -1,7 +1,6 @@
 //! What the stage remembers from picture to picture, so that things keep their places: the rows of regions,
 //! the streams and apps that it has seen with the room that they need, and the colours of messages.
 
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -18,6 +17,7 @@ use windtunnel_query::apps::app_streams::Reading;
 use super::form::MAX_KEY_ROWS;
 use super::lane_slots::LaneSlots;
 use super::ranks::{CopyEdge, ranks};
+use super::tiers::RankBasis;
 
 /// The role of an app in the layout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -39,6 +39,18 @@ pub enum Unfolding {
     OnRequest,
     /// Always: servers or hops are the topic.
     Always,
+}
+
+/// The state of the control *Show* that a world gets if its flows do not fit together.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum FlowView {
+    /// The world has none.
+    #[default]
+    Off,
+    /// All flows are shown.
+    All,
+    /// One flow is shown. Nobody has prepared it for the stage, so its arrows may lead anywhere.
+    One,
 }
 
 /// The style of the frame around a region.
@@ -96,6 +108,8 @@ pub(crate) struct AppSlot {
     pub(crate) is_unused: bool,
     /// True if it was removed, has moved to another region, or uses none of the streams that are shown.
     pub(crate) is_gone: bool,
+    /// True if an arrow joins it with a stream of another region.
+    pub(crate) is_remote: bool,
     /// The stream of its region above which it stands.
     pub(crate) writes: Option<Arc<str>>,
     /// The stream of its region that it has last read.
@@ -119,6 +133,8 @@ pub(crate) struct StreamNeeds {
     pub(crate) labels: usize,
     /// True if an arrow to another stream leaves it.
     pub(crate) is_origin: bool,
+    /// True if an arrow joins it with a stream or an app of another region.
+    pub(crate) uses_link: bool,
     /// The number of copies for which the status of its messages is shown.
     pub(crate) statuses: usize,
     /// The number of its messages, with the gaps between them.
@@ -151,6 +167,8 @@ pub(crate) struct StreamSlot {
     pub(crate) origins: Vec<Arc<str>>,
     /// The region and the name of the stream that it mirrors, or else its own.
     pub(crate) original: Option<(ClusterId, Arc<str>)>,
+    /// Its place in the one flow that is shown, which begins with 0; otherwise 0.
+    pub(crate) place_in_flow: usize,
     /// Its rank among the streams of its region: it stands below those of a lower one.
     pub(super) rank: usize,
 }
@@ -180,6 +198,8 @@ pub(super) struct ClusterSlots {
     pub(super) framing: Framing,
     /// True if its buckets show their keys without their streams.
     pub(super) has_keys_alone: bool,
+    /// True if its streams make way for the arrows that pass them.
+    pub(super) has_corridor: bool,
     pub(super) streams: Vec<StreamSlot>,
     /// The number of its streams that are not shown, and so have no slot.
     pub(super) hidden_streams: usize,
@@ -202,12 +222,16 @@ pub struct Slots {
     pub draw: DrawOptions,
     /// True if a lesson decides what happens, so that a small world needs no room for growth.
     pub is_guided: bool,
+    /// Which of the flows that are derived from the world are shown.
+    pub flow_view: FlowView,
     /// The region that the user has unfolded last.
     pub(super) last_unfolded: Option<ClusterId>,
     /// The region that the last action or the lesson's step is about.
     pub(crate) topic_region: Option<ClusterId>,
-    /// The ranks of the regions, keyed by the number of regions, and fixed when that number first occurs.
-    region_ranks: BTreeMap<usize, Vec<usize>>,
+    /// The world in which the run began, unless a lesson decides what happens.
+    pub(crate) start: Option<RankBasis>,
+    /// The ranks of the regions, keyed by the number of regions.
+    pub(super) region_ranks: BTreeMap<usize, Vec<usize>>,
     /// True if a region copied from one to which it has no link, when the ranks were last fixed.
     pub(super) has_relayed_copy: bool,
     pub(crate) tints: Tints,
@@ -247,6 +271,7 @@ impl StreamSlot {
         needs.is_copy |= current.is_copy;
         needs.has_remote_origin |= current.has_remote_origin;
         needs.is_origin |= current.is_origin;
+        needs.uses_link |= current.uses_link;
         needs.labels = needs.labels.max(current.labels);
         // Of the status rows, only the first stays reserved when its reader has gone.
         needs.statuses = needs.statuses.min(1).max(current.statuses);
@@ -376,6 +401,7 @@ impl Slots {
     pub fn fold_like(&mut self, other: &Self) {
         self.tints = other.tints.clone();
         self.region_ranks.clone_from(&other.region_ranks);
+        self.start.clone_from(&other.start);
         self.has_relayed_copy = other.has_relayed_copy;
         self.last_unfolded = other.last_unfolded;
         self.is_guided = other.is_guided;
@@ -465,9 +491,8 @@ impl Slots {
         }
     }
 
-    /// Ranks the streams by their origins. The regions are ranked only when their number changes, so that
-    /// neither a new mirror nor a failover moves them.
-    pub(crate) fn rank(&mut self, between_regions: &[CopyEdge]) {
+    /// Ranks the streams of each region by their origins.
+    pub(crate) fn rank_streams(&mut self) {
         for cluster in &mut self.clusters {
             let mut edges = Vec::new();
             for (to, stream) in cluster.streams.iter().enumerate() {
@@ -479,39 +504,6 @@ impl Slots {
                 stream.rank = rank;
             }
         }
-        let clusters = &self.clusters;
-        if let Entry::Vacant(entry) = self.region_ranks.entry(clusters.len()) {
-            entry.insert(region_ranks(clusters, between_regions));
-            self.has_relayed_copy = between_regions
-                .iter()
-                .any(|it| !clusters[it.from].links.contains(&ClusterId(it.to)));
-        }
-    }
-
-    /// Returns the regions of each rank, from top to bottom.
-    pub(super) fn tiers(&self) -> Vec<Vec<ClusterId>> {
-        let known = self.region_ranks.get(&self.clusters.len()).cloned();
-        let mut tiers: BTreeMap<usize, Vec<ClusterId>> = BTreeMap::new();
-        let ranks = known.unwrap_or_else(|| region_ranks(&self.clusters, &[]));
-        for (cluster, rank) in ClusterId::enumerate(ranks) {
-            tiers.entry(rank).or_default().push(cluster);
-        }
-        tiers.into_values().collect()
-    }
-
-    /// Returns the regions of each rank in a presentation. Its stage is wide and low, so regions that all
-    /// have streams and copy nothing stand side by side. Two regions keep the order of their file, so that
-    /// they do not change places from one talk to the next.
-    pub(super) fn tiers_in_presentation(&self) -> Vec<Vec<ClusterId>> {
-        let is_independent = |cluster: &ClusterSlots| {
-            !cluster.streams.is_empty()
-                && cluster.streams.iter().all(|stream| !stream.needs.has_remote_origin)
-        };
-        let mut tiers = self.tiers();
-        if self.clusters.len() == 2 {
-            tiers.sort();
-        }
-        if self.clusters.iter().all(is_independent) { vec![tiers.concat()] } else { tiers }
     }
 
     /// Keeps only the slots of these streams and apps, because another branch of history may never have had
@@ -535,25 +527,4 @@ impl Slots {
             }
         }
     }
-}
-
-/// Ranks regions so that origins stand above their copies. If nothing is copied yet, the likeliest direction
-/// is assumed: a region without streams stands below those with some, the second of two below the first, and
-/// a hub below the others.
-fn region_ranks(regions: &[ClusterSlots], edges: &[CopyEdge]) -> Vec<usize> {
-    let mut ranks = ranks(regions.len(), edges);
-    if regions.iter().any(ClusterSlots::has_streams) {
-        let lowest = ranks.iter().copied().fold(1, usize::max);
-        for (rank, _) in ranks.iter_mut().zip(regions).filter(|(_, it)| !it.has_streams()) {
-            *rank = lowest;
-        }
-    }
-    if edges.is_empty() && ranks.iter().all(|rank| *rank == 0) {
-        let is_hub =
-            |region: &ClusterSlots| regions.len() == 2 || region.links.len() + 1 == regions.len();
-        if let Some(hub) = regions.iter().rposition(is_hub) {
-            ranks[hub] = 1;
-        }
-    }
-    ranks
 }

@@ -11,10 +11,11 @@ use windtunnel_query::stores::bucket::Watcher;
 use super::app_words::{failed_write, last_call};
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::consumers;
-use super::context::StageContext;
+use super::context::{StageContext, stream_entity};
 use super::flows::ports_at;
-use super::hub_routes::straight_down;
+use super::hub_routes::{End, straight_down};
 use super::places::AppPlace;
+use super::tracks::{Stop, Tracks};
 use crate::layout::routing::{Port, Router};
 use crate::layout::{ClusterLayout, StreamRowPlace};
 
@@ -107,15 +108,56 @@ pub(super) fn draw(
                 path,
                 message_path,
                 slides: card.slides,
-                is_idle: card.is_off
-                    || lacks_consumer
-                    || (writes && has_failed_to_write(cx, app.process, stream))
-                    || card.state != ProcState::Up
-                    || card.is_cut_off
-                    || is_cut_off(cx, app.process),
+                is_idle: lacks_consumer || is_idle(cx, card, writes.then_some(stream)),
             }));
         }
     }
+}
+
+/// Returns the card of an app and its stream, if that is in another region.
+pub(super) fn remote_ends(
+    cx: StageContext<'_>,
+    app: &AppPlace,
+    stage: &Stage,
+) -> Option<[Stop; 2]> {
+    let remote = app.remote.as_ref()?;
+    let card = stage.apps.iter().find(|card| card.process == app.process)?;
+    let stream = End::find(cx, stage, remote.cluster, &remote.name)?;
+    Some([Stop::at_card(app.cluster, card.rect), Stop::at_stream(stream)])
+}
+
+/// Returns the arrow between an app and its stream in another region.
+pub(super) fn to_other_region(
+    cx: StageContext<'_>,
+    router: &mut Router,
+    tracks: &mut Tracks<'_>,
+    app: &AppPlace,
+    stage: &Stage,
+) -> Option<AppArrow> {
+    let [from, to] = remote_ends(cx, app, stage)?;
+    let remote = app.remote.as_ref()?;
+    let (stream, _) = cx.stream_row(remote.cluster, &remote.name)?;
+    let card = stage.apps.iter().find(|card| card.process == app.process)?;
+    let reads = app.uses.reads.as_ref().is_some_and(|it| it.stream == remote.name);
+    let path = tracks.route(router, from, to)?;
+    Some(AppArrow {
+        stream: stream_entity(stream),
+        app: app.process,
+        path: if reads { path.clone().reversed() } else { path.clone() },
+        message_path: path,
+        slides: false,
+        is_idle: is_idle(cx, card, (!reads).then_some(stream))
+            || !cx.world().are_joined(app.cluster, remote.cluster),
+    })
+}
+
+/// Returns whether nothing can pass along the arrow of an app, which may be the writer of a stream.
+fn is_idle(cx: StageContext<'_>, card: &AppPill, written: Option<&StreamView<'_>>) -> bool {
+    card.is_off
+        || written.is_some_and(|stream| has_failed_to_write(cx, card.process, stream))
+        || card.state != ProcState::Up
+        || card.is_cut_off
+        || is_cut_off(cx, card.process)
 }
 
 /// Returns whether an app's last write has failed, unless that was a publish to another stream. A solid arrow

@@ -1,10 +1,12 @@
 //! Routes all arrows around the obstacles on the stage, and then places the labels that must avoid them.
 
-use windtunnel_model::{Label, Path, Rect, Stage};
+use windtunnel_model::{Label, Path, Point, Rect, Stage};
 
 use super::context::StageContext;
 use super::places::AppPlace;
+use super::tracks::Tracks;
 use super::{app_arrows, flows, stream_title};
+use crate::layout::FlowView;
 use crate::layout::labels::LabelPlacer;
 use crate::layout::routing::{OBSTACLE_DISTANCE, Router};
 
@@ -19,8 +21,27 @@ pub(super) fn draw(
     stage: &mut Stage,
 ) {
     let mut router = Router::new(stage.bounds, obstacles(cx, stage));
-    stage.flows = flows::draw(cx, &mut router, stage);
+    let mut tracks = (cx.flow_view == FlowView::One).then(|| Tracks::new(cx));
+    if let Some(tracks) = &mut tracks {
+        // An arrow between two spokes keeps off their frames as it does off other arrows.
+        for spoke in cx.layout.clusters.iter().filter(|it| it.position.is_spoke()) {
+            for x in [spoke.panel.x, spoke.panel.right()] {
+                router.add(&[spoke.panel.y, spoke.panel.bottom()].map(|y| Point::new(x, y)));
+            }
+        }
+        for [card, stream] in apps.iter().filter_map(|app| app_arrows::remote_ends(cx, app, stage))
+        {
+            tracks.reserve(card, stream);
+        }
+    }
+    stage.flows = flows::draw(cx, &mut router, &mut tracks, stage);
     app_arrows::draw(cx, &mut router, apps, stage);
+    if let Some(tracks) = &mut tracks {
+        for app in apps {
+            let arrow = app_arrows::to_other_region(cx, &mut router, tracks, app, stage);
+            stage.arrows.extend(arrow);
+        }
+    }
     let paths =
         stage.flows.iter().map(|flow| &flow.path).chain(stage.arrows.iter().map(|it| &it.path));
     let legs: Vec<Rect> = paths.flat_map(Path::legs).map(|[a, b]| Rect::between(a, b)).collect();

@@ -19,7 +19,7 @@ use windtunnel_query::names::Names;
 use super::token_row::TokenSize;
 use super::token_workers::Follower;
 use super::zoom::Scales;
-use crate::layout::{Layout, RegionRole, StreamRowPlace};
+use crate::layout::{FlowView, Layout, RegionRole, StreamRowPlace};
 
 /// The things that the user looks at and works with.
 #[derive(Debug, Clone, Copy, Default)]
@@ -46,6 +46,8 @@ pub struct Attention<'a> {
     pub actor: Option<ProcId>,
     /// True if a console gets no card while it has nothing to show.
     pub hides_idle_consoles: bool,
+    /// True if no console that has not been used yet gets a place.
+    pub omits_consoles: bool,
 }
 
 impl<'a> Attention<'a> {
@@ -90,6 +92,8 @@ pub(super) struct StageContext<'a> {
     pub(super) draw: &'a DrawOptions,
     /// True in a lesson or a talk.
     pub(super) is_guided: bool,
+    /// Which of the flows that are derived from the world are shown.
+    pub(super) flow_view: FlowView,
     pub(super) scales: &'a RefCell<Scales>,
     /// The size of the tokens that the file asks for; none if no stream has any.
     pub(super) tokens: Option<TokenSize>,
@@ -162,10 +166,16 @@ impl<'a> StageContext<'a> {
         self.layout.cluster(cluster).is_some_and(|it| it.position == RegionRole::SlimSpoke)
     }
 
-    /// Returns whether one flow is shown around a hub. The topic is then where messages go, so details are
-    /// left out.
+    /// Returns whether a file shows one flow around a hub. The topic is then where messages go, so details
+    /// are left out.
     pub(super) fn follows_one_flow(&self) -> bool {
-        !self.attention.shown.is_empty() && self.layout.hub().is_some()
+        !self.attention.shown.is_empty() && self.is_plain_around_hub()
+    }
+
+    /// Returns whether the regions stand around a hub, unless they show a flow of the user's own design,
+    /// whose settings matter.
+    pub(super) fn is_plain_around_hub(&self) -> bool {
+        self.layout.hub().is_some() && self.flow_view != FlowView::One
     }
 
     /// Returns the streams that are not shown.

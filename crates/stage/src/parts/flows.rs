@@ -13,6 +13,7 @@ use windtunnel_text::grouped;
 
 use super::context::StageContext;
 use super::hub_routes::{self, End};
+use super::tracks::{Stop, Tracks};
 use crate::layout::StreamRowPlace;
 use crate::layout::labels::{LabelPlacer, fit, plate};
 use crate::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
@@ -39,18 +40,17 @@ const STUB_LENGTH: f64 = 22.0;
 /// The distance from the first cell of an empty stream within which an arrow stays straight.
 const EMPTY_STREAM_REACH: f64 = 250.0;
 
-/// Draws the arrows. If there are many, those between collapsed streams are drawn only for the thing that the
-/// user points at, selects or follows.
-pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> Vec<FlowLine> {
-    let end = |cluster: ClusterId, name: &str| {
-        let (_, place) = cx.stream_row(cluster, name)?;
-        let stream_row = stage.stream_rows.iter().find(|row| row.rect == place.rect)?;
-        Some(End { cluster, place, stream_row })
-    };
-    // Arrows that are drawn only while highlighted are routed last, so that they move no other arrow.
-    let mut lasting = Vec::new();
-    let mut optional = Vec::new();
+/// Draws the arrows: all or none, because a missing one would deny a copy. If there are too many, the user
+/// can ask for those of a thing, by pointing at it, selecting or following it.
+pub(super) fn draw(
+    cx: StageContext<'_>,
+    router: &mut Router,
+    tracks: &mut Option<Tracks<'_>>,
+    stage: &Stage,
+) -> Vec<FlowLine> {
+    let end = |cluster: ClusterId, name: &str| End::find(cx, stage, cluster, name);
     let is_in_focus = |flow| touches_focus(cx.selected, flow) || touches_focus(cx.hovered, flow);
+    let mut arrows = Vec::new();
     for flow in cx.flows {
         let Some(to) = end(flow.cluster, flow.stream) else { continue };
         let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
@@ -58,20 +58,32 @@ pub(super) fn draw(cx: StageContext<'_>, router: &mut Router, stage: &Stage) -> 
             continue;
         }
         let joins_lines = to.place.is_line || from.is_some_and(|it| it.place.is_line);
-        let is_local = flow.origin_cluster == Some(flow.cluster);
-        if !joins_lines || is_local || cx.flows.len() <= MAX_ALWAYS_DRAWN {
-            lasting.push((flow, from, to, joins_lines));
-        } else if is_in_focus(flow) || (cx.attention.pins_lit && carries_lit(cx, flow)) {
-            optional.push((flow, from, to, joins_lines));
+        arrows.push((flow, from, to, joins_lines));
+    }
+    let has_lines = arrows.iter().any(|(.., joins_lines)| *joins_lines);
+    if arrows.len() > if has_lines { MAX_ALWAYS_DRAWN } else { MAX_ARROWS } {
+        arrows.retain(|(flow, ..)| {
+            is_in_focus(flow) || (cx.attention.pins_lit && carries_lit(cx, flow))
+        });
+        arrows.truncate(MAX_ARROWS);
+    }
+    for (_, from, to, _) in &arrows {
+        if let (Some(tracks), Some(from)) = (tracks.as_mut(), from) {
+            tracks.reserve(Stop::at_stream(*from), Stop::at_stream(*to));
         }
     }
     let mut lines = Vec::new();
-    for (flow, from, to, joins_lines) in lasting.into_iter().chain(optional).take(MAX_ARROWS) {
+    for (flow, from, to, joins_lines) in arrows {
         lines.push(FlowLine {
             entity: flow.entity(),
             origin: from.and(flow.origin_entity()),
             path: match from {
-                Some(from) => route(cx, router, from, to),
+                Some(from) => {
+                    let on_track = tracks.as_mut().and_then(|it| {
+                        it.route(router, Stop::at_stream(from), Stop::at_stream(to))
+                    });
+                    on_track.unwrap_or_else(|| route(cx, router, from, to))
+                }
                 None => stub(router, to),
             },
             joins_lines,

@@ -2,7 +2,7 @@
 //! the hub, along the hub's upper edge, and up to another spoke or down to a stream of the hub.
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_model::{Path, Point, Rect, StreamRow};
+use windtunnel_model::{Path, Point, Rect, Stage, StreamRow};
 
 use super::context::StageContext;
 use crate::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
@@ -21,6 +21,20 @@ pub(super) struct End<'a> {
     pub(super) cluster: ClusterId,
     pub(super) place: &'a StreamRowPlace,
     pub(super) stream_row: &'a StreamRow,
+}
+
+impl<'a> End<'a> {
+    /// Returns the stream of this name, if it is on the stage.
+    pub(super) fn find(
+        cx: StageContext<'a>,
+        stage: &'a Stage,
+        cluster: ClusterId,
+        name: &str,
+    ) -> Option<Self> {
+        let (_, place) = cx.stream_row(cluster, name)?;
+        let stream_row = stage.stream_rows.iter().find(|row| row.rect == place.rect)?;
+        Some(Self { cluster, place, stream_row })
+    }
 }
 
 /// Returns the arrow from a stream to its copy. Returns none if the picture has no hub, or if both are in one

@@ -73,10 +73,11 @@ fn to_hub(cx: StageContext<'_>, clusters: [ClusterId; 2]) -> Option<Path> {
     let hub = cx.layout.hub()?;
     let [first, second] = clusters.map(|cluster| &cx.layout.clusters[cluster]);
     let down = |start: Point| Path::Legs(vec![start, Point::new(start.x, hub.panel.y)]);
-    if first.position.is_spoke() {
-        return Some(down(first.link_start()));
+    match [first, second].map(|it| it.position.is_spoke()) {
+        [true, false] => Some(down(first.link_start())),
+        [false, true] => Some(down(second.link_start()).reversed()),
+        _ => None,
     }
-    Some(down(second.link_start()).reversed())
 }
 
 /// Returns the line from one region to another above or below it, if an arrow between their streams

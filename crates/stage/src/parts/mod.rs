@@ -23,6 +23,7 @@ mod consumers;
 mod context;
 mod copy_status;
 pub mod countdowns;
+pub mod crowding;
 mod divergence;
 mod elections;
 mod equal_columns;
@@ -62,6 +63,7 @@ mod stream_rows;
 mod stream_title;
 mod token_row;
 mod token_workers;
+mod tracks;
 mod zoom;
 
 use std::cell::RefCell;
@@ -75,7 +77,7 @@ use windtunnel_query::focus::shown::Shown;
 use windtunnel_query::names::Names;
 
 use super::layout::labels::LabelPlacer;
-use super::layout::{Framing, Slots};
+use super::layout::{Framing, RankBasis, Slots};
 
 pub use context::Attention;
 use context::StageContext;
@@ -95,6 +97,15 @@ pub fn remove_stale_slots(slots: &mut Slots, worlds: [&World; 2]) {
         apps.extend(own.filter_map(|app| Some((world.cluster_of(app)?, world.name(app).into()))));
     }
     slots.retain(&streams, &apps);
+}
+
+/// Lets the world in which a run begins decide the places of the regions, whatever is built in it later.
+pub fn rank_regions_by(start: &World, slots: &mut Slots) {
+    let streams = start.streams();
+    slots.start = Some(RankBasis {
+        with_streams: streams.iter().map(|stream| stream.cluster).collect(),
+        edges: places::between_regions(&Flow::among(start, &streams)),
+    });
 }
 
 /// Draws the stage, and assigns places to new streams and apps.
@@ -146,6 +157,7 @@ pub fn build(
         is_presented: hints.is_presented,
         is_figure: hints.is_figure,
         is_guided: slots.is_guided,
+        flow_view: slots.flow_view,
         draw,
         tokens: token_row::TokenSize::asked_for(&layout, &placed, slots),
         scales: &scales,

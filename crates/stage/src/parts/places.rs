@@ -7,7 +7,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::Client;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::{ClusterId, ConsumerView, Role, StreamView};
+use windtunnel_engine::world::{ClusterId, ConsumerView, Role, StreamName, StreamView};
 use windtunnel_lesson::LookOf;
 use windtunnel_model::tints::TintedSource;
 use windtunnel_query::Entity;
@@ -24,7 +24,7 @@ use super::consumer_words::{consumers_in_use, has_lane};
 use super::context::{Attention, StreamPlace, stream_entity};
 use super::copy_status::filtered_copies;
 use super::lane_state::LaneState;
-use crate::layout::{AppSide, CardBody, CopyEdge, LaneSlot, Slots, StreamNeeds, Urgency};
+use crate::layout::{AppSide, CardBody, CopyEdge, FlowView, LaneSlot, Slots, StreamNeeds, Urgency};
 
 /// The maximum number of arrow labels that get room.
 const MAX_ROWS: usize = 6;
@@ -51,6 +51,8 @@ pub(super) struct AppPlace {
     pub(super) cluster: ClusterId,
     pub(super) slot: usize,
     pub(super) uses: Uses,
+    /// The stream of another region to which it has an arrow.
+    pub(super) remote: Option<StreamName>,
     pub(super) holding: Option<Holding>,
 }
 
@@ -74,11 +76,13 @@ impl<'a> SlotAssigner<'a> {
             app.is_some_and(|app| world.is_removed(app) || world.cluster_of(app) != Some(cluster))
         });
         let has_tokens = slots.draw.tokens;
+        let is_one_flow = slots.flow_view == FlowView::One;
         let is_only_app = world.apps().nth(1).is_none();
         // In a plain figure, a console only carries out the controls, unless no other app could.
-        let hides_consoles = self.is_figure
-            && !slots.draw.api
-            && world.apps().any(|app| role(self.names, app) != Role::Console);
+        let hides_consoles = attention.omits_consoles
+            || (self.is_figure
+                && !slots.draw.api
+                && world.apps().any(|app| role(self.names, app) != Role::Console));
         let place = |process: ProcId| {
             let cluster = world.cluster_of(process)?;
             let spec = self.names.spec(process);
@@ -95,8 +99,14 @@ impl<'a> SlotAssigner<'a> {
                 || world.client(process).is_some_and(has_open_ops);
             slot.is_unused &=
                 role == Role::Console && world.is_up(process) && (hides_consoles || !is_in_use);
-            let mut place =
-                AppPlace { process, cluster, slot: index, uses: Uses::default(), holding: None };
+            let mut place = AppPlace {
+                process,
+                cluster,
+                slot: index,
+                uses: Uses::default(),
+                remote: None,
+                holding: None,
+            };
             if slot.is_unused {
                 return Some(place);
             }
@@ -105,7 +115,15 @@ impl<'a> SlotAssigner<'a> {
                 slot.server = world.processes_of(cluster).position(|it| Some(it) == server);
             }
             place.uses = Uses::new(self.names, process, self.streams, self.consumers);
-            if self.shown.hides_app(process, &place.uses) {
+            if is_one_flow {
+                let mut remote = place.uses.remote(self.names, process, self.streams);
+                remote.retain(|it| !self.shown.hides_stream(it.cluster, it.name));
+                place.remote = remote
+                    .first()
+                    .map(|it| StreamName { cluster: it.cluster, name: Arc::clone(it.name) });
+            }
+            slot.is_remote = place.remote.is_some();
+            if !slot.is_remote && self.shown.hides_app(process, &place.uses) {
                 slot.is_gone = true;
                 return None;
             }
@@ -144,7 +162,8 @@ impl<'a> SlotAssigner<'a> {
             slot.is_below = side == AppSide::Reader || (role == Role::Publisher && has_only_read);
             // In one flow, the room below a stream is for the arrows to its copies, and for workers.
             if !attention.shown.is_empty() {
-                slot.is_below &= slot.reads.as_ref().is_some_and(|it| it.consumer.is_some());
+                slot.is_below &=
+                    !slot.is_remote && slot.reads.as_ref().is_some_and(|it| it.consumer.is_some());
             }
             Some(place)
         };
@@ -175,13 +194,14 @@ impl<'a> SlotAssigner<'a> {
         let has_tokens = slots.draw.tokens;
         let is_guided = slots.is_guided;
         let has_ids = slots.draw.ids;
+        let one_flow = if slots.flow_view == FlowView::One { attention.shown } else { &[] };
         let has_pictures = slots.draw.looks.has_any(LookOf::Object);
         let mut placed = Vec::new();
         for stream in self.streams {
             let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
             let entering = self.flows.iter().filter(|flow| flow.has_destination(stream));
             let consumers = consumers_in_use(self.consumers, stream);
-            let mut leaving = self.flows.iter().filter(|flow| flow.has_origin(stream));
+            let leaving = self.flows.iter().filter(|flow| flow.has_origin(stream));
             if may_unfold {
                 let shown =
                     consumers.iter().filter(|it| !has_lane(it) && !self.is_of_ended_watch(it));
@@ -200,16 +220,27 @@ impl<'a> SlotAssigner<'a> {
                     .clone()
                     .any(|flow| flow.origin_cluster != Some(stream.cluster)),
                 labels: entering.clone().filter_map(Flow::label).count().min(MAX_ROWS),
-                is_origin: leaving.next().is_some(),
+                is_origin: leaving.clone().next().is_some(),
+                uses_link: entering
+                    .clone()
+                    .chain(leaving)
+                    .any(|flow| flow.origin_cluster != Some(flow.cluster))
+                    || apps
+                        .iter()
+                        .flat_map(|app| &app.remote)
+                        .any(|it| it.cluster == stream.cluster && it.name == *stream.name),
                 statuses: filtered_copies(self.flows, self.streams, stream).count(),
                 cells: store.map_or(0, |it| {
                     it.last_seq().saturating_add(1).saturating_sub(it.first_seq().max(1))
                 }),
                 keys: 0,
             });
+            let entity = stream_entity(stream);
+            slot.place_in_flow =
+                one_flow.iter().position(|it| *it == entity).unwrap_or(one_flow.len());
             let is_mirror = stream.mirror().is_some();
             let origin = entering.clone().find_map(Flow::origin_entity);
-            let original = if is_mirror { origin } else { Some(stream_entity(stream)) };
+            let original = if is_mirror { origin } else { Some(entity) };
             // A promoted mirror keeps its row.
             slot.original = slot.original.take().or_else(|| stream_of(&original?));
             let local = entering.filter(|flow| flow.origin_cluster == Some(stream.cluster));
@@ -222,11 +253,8 @@ impl<'a> SlotAssigner<'a> {
             slot.lanes.set_named(self.lanes(stream, consumers, apps, attention));
             placed.push(StreamPlace { stream, slot: index });
         }
-        let edge_between_regions = |flow: &Flow<'_>| {
-            let from = flow.origin_cluster.filter(|from| *from != flow.cluster)?;
-            Some(CopyEdge { from: from.0, to: flow.cluster.0 })
-        };
-        slots.rank(&self.flows.iter().filter_map(edge_between_regions).collect::<Vec<_>>());
+        slots.rank_streams();
+        slots.rank_regions(between_regions(self.flows));
         placed.sort_by_key(|place| (place.stream.cluster, place.slot));
         placed
     }
@@ -336,6 +364,15 @@ impl<'a> SlotAssigner<'a> {
         }
         origins
     }
+}
+
+/// Returns the edges from the regions of origins to those of their copies.
+pub(super) fn between_regions(flows: &[Flow<'_>]) -> Vec<CopyEdge> {
+    let edge = |flow: &Flow<'_>| {
+        let from = flow.origin_cluster.filter(|from| *from != flow.cluster)?;
+        Some(CopyEdge { from: from.0, to: flow.cluster.0 })
+    };
+    flows.iter().filter_map(edge).collect()
 }
 
 /// Returns the stream that an entity is, or is a part of.

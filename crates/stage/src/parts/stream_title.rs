@@ -163,7 +163,7 @@ fn settings(
             .collect(),
     };
     // Around a hub, the topic is where messages go, so the most important fact is enough.
-    if cx.layout.hub().is_some() {
+    if cx.is_plain_around_hub() {
         words.truncate(1);
     }
     words

@@ -95,9 +95,9 @@ fn badges_are_on_their_stream_rows_and_nothing_is_written_over_anything() {
 }
 
 #[test]
-fn many_arrows_between_regions_are_reduced_to_those_of_the_selection() {
+fn too_many_arrows_are_reduced_to_those_of_the_selection() {
     let mut scene = Scene::playground("whole-picture");
-    assert_eq!(scene.stage().flows.len(), 1, "that within analytics");
+    assert_eq!(scene.stage().flows.len(), 0, "not even that within analytics");
     scene.select(stream_in(US, "ORDERS"));
     let orders = Some(stream_in(US, "ORDERS"));
     let arrows = scene.stage().flows.iter().filter(|line| line.origin == orders).count();

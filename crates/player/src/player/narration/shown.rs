@@ -1,5 +1,5 @@
-//! Showing one flow of a large world. What is shown follows from the user's choices or the lesson's step,
-//! and is stored nowhere else, so the controls, the stage and the captions cannot disagree.
+//! Showing one flow of a large world. Only `Playback::shown_names` says what is shown, so the controls, the
+//! stage and the captions cannot disagree.
 
 use windtunnel_engine::kernel::EventKind;
 use windtunnel_engine::server;

@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::EventId;
 use windtunnel_lesson::captions::Captions;
 use windtunnel_lesson::controls::{ControlState, Controls, Values};
 use windtunnel_lesson::{Lesson, Playthrough, ShownNames};
+use windtunnel_model::controls::FlowChoices;
 use windtunnel_query::focus::flows::{Flow, flows};
 use windtunnel_query::pending::Pending;
 
@@ -34,11 +35,13 @@ impl Playback {
         play.lesson().steps.get(play.step())?.controls_until(last_seen)
     }
 
-    /// Returns the names to which the lesson's step or the controls limit the stage.
+    /// Returns the names to which the lesson's step, the controls or *Show* limit the stage.
     pub(crate) fn shown_names(&self) -> Option<&ShownNames> {
         let step = self.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
         let of_step = step.and_then(|step| step.show.streams.as_ref());
-        of_step.or_else(|| self.controls()?.shown_names(&self.choices))
+        of_step
+            .or_else(|| self.controls()?.shown_names(&self.choices))
+            .or(self.flows.names.as_ref())
     }
 
     /// Returns the flow to which the stage is limited; `None` if it shows all streams, or several flows.
@@ -73,13 +76,17 @@ impl Playback {
         states.into_iter().nth(index).filter(|state| matches!(state, ControlState::Switch(_)))
     }
 
-    /// Sets `choices` from `chosen`, keeping only the sliders on which other controls depend. If `chosen` is
-    /// empty or no controls are in view, clears `choices`.
+    /// Sets `choices` from `chosen`, keeping only the sliders on which other controls depend, and the
+    /// flow. If `chosen` is empty, clears `choices`.
     pub(crate) fn set_choices(&mut self, chosen: &Values) {
         self.choices = match self.controls() {
             Some(controls) if !chosen.is_empty() => controls.choices(chosen),
             _ => Values::new(),
         };
+        if let Some(flow) = chosen.get(FlowChoices::NAME) {
+            self.choices.insert(FlowChoices::NAME.to_owned(), flow.clone());
+        }
+        self.update_shown_flow();
     }
 
     /// Returns the author's captions, if a playground with some is played.

@@ -7,6 +7,7 @@
 pub(super) mod action_state;
 mod controls;
 mod drive;
+pub(super) mod flows;
 mod programs;
 mod queries;
 pub(super) mod undo;
@@ -32,6 +33,7 @@ use crate::player::timeline::moments::Moment;
 use crate::player::timeline::presses::Failure;
 use crate::player::timeline::{Cursor, Destination, Timeline};
 use action_state::{ActionState, ForecastCache};
+use flows::FlowSelector;
 use undo::{UndoEntry, UndoStack};
 
 /// A timeline, with everything that reacts when its cursor moves.
@@ -48,6 +50,8 @@ pub struct Playback {
     pub(super) playground: Option<Arc<Lesson>>,
     /// The values of the sliders that decide what is shown; empty until the user has moved one.
     pub(super) choices: Values,
+    /// The flow that is shown of a world that is too large for the stage.
+    pub(super) flows: FlowSelector,
     /// The latest forecast. It is in a `RefCell` because queries that take `&self` fill the cache.
     pub(super) forecast: RefCell<ForecastCache>,
     /// The next time at which the console must be polled, even if nothing happens until then.
@@ -67,6 +71,7 @@ impl Playback {
             preferences: Preferences::default(),
             playground: None,
             choices: Values::new(),
+            flows: FlowSelector::default(),
             forecast: RefCell::default(),
             wake_at: None,
         }
@@ -160,7 +165,11 @@ impl Playback {
         }
         let first = EventId(self.timeline.world().sim().trace().len());
         self.recorder.had_traffic = is_busy(self.timeline.world());
+        let is_action = !input.is_reply();
         let hop = self.timeline.apply_input(input);
+        if is_action {
+            self.update_shown_flow();
+        }
         self.look_at_captions(first);
         let step = hop.unwrap_or_else(|| Hop::hidden(self.timeline.world(), first));
         // A part begins after its action.

@@ -137,9 +137,15 @@ pub(super) fn crossings(stage: &Stage) -> Vec<String> {
         let own = flow.origin.iter().chain([&flow.entity]).map(cluster_of).chain(hub).collect();
         lines.push((&flow.path, own, &flow.a11y));
     }
-    lines.extend(
-        stage.arrows.iter().map(|it| (&it.path, vec![cluster_of(&it.stream)], "an app's arrow")),
-    );
+    for arrow in &stage.arrows {
+        let card = stage.place_of(&Entity::App(arrow.app)).unwrap();
+        let home = ClusterId::enumerate(&stage.clusters).find(|(_, it)| it.rect.overlaps(&card));
+        let mut own = vec![cluster_of(&arrow.stream)];
+        if let Some((home, _)) = home.filter(|(home, _)| *home != own[0]) {
+            own.extend(hub.into_iter().chain([home]));
+        }
+        lines.push((&arrow.path, own, "an app's arrow"));
+    }
     let between_regions = stage.links.iter().filter(|link| link.kind != LinkLineKind::Access);
     lines.extend(between_regions.map(|link| (&link.path, Vec::new(), link.a11y.as_str())));
     let mut found = Vec::new();

@@ -19,7 +19,7 @@ const SPOKES: [&str; 3] = ["us-east", "eu-west", "ap-south"];
 const TICK_MS: f64 = 100.0;
 
 /// Returns the labels that a line crosses or a chip covers.
-fn covered_labels(model: &ViewModel) -> Vec<String> {
+pub(super) fn covered_labels(model: &ViewModel) -> Vec<String> {
     let stage = &model.stage;
     let arrows =
         stage.flows.iter().map(|it| &it.path).chain(stage.arrows.iter().map(|it| &it.path));

@@ -8,6 +8,7 @@ mod cache;
 mod chart;
 mod controls;
 pub(super) mod figure;
+mod flows;
 mod inspector;
 mod stage;
 mod status_table;
@@ -16,7 +17,7 @@ mod traffic;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::{ClusterId, Input, Topology, World};
+use windtunnel_engine::world::{ClusterId, Input, World};
 use windtunnel_events::related::Related;
 use windtunnel_lesson::{DrawOptions, Lesson, ShownNames};
 use windtunnel_menus::link_sliders;
@@ -36,7 +37,7 @@ use windtunnel_query::copies::promotion::successor;
 use windtunnel_query::events::told_message::told_message;
 use windtunnel_query::names::Names;
 use windtunnel_stage::layout::{Layout, Slots, Unfolding};
-use windtunnel_stage::parts::{countdowns, motion};
+use windtunnel_stage::parts::{self, countdowns, motion};
 
 use crate::player::caption::{CaptionKind, ChosenCaption, LineBelow};
 use crate::player::lessons::LessonVersion;
@@ -81,6 +82,7 @@ pub struct ViewState {
     status_table: status_table::StatusTableCache,
     chart: Cached<chart::ChartKey, Option<Arc<ChartView>>>,
     shown: Cached<(WorldKey, Option<ShownNames>), Vec<Entity>>,
+    fits: Cached<flows::FitKey, bool>,
     hides_caption: Cached<(Vec<Entity>, Caption), bool>,
     playground: Option<Arc<PlaygroundView>>,
     lesson: Cached<(WorldKey, Option<LessonVersion>), Option<Arc<LessonView>>>,
@@ -99,10 +101,13 @@ struct ProgramsKey {
 }
 
 impl ViewState {
-    pub(super) fn new(topology: &Topology, lesson: Option<&Lesson>) -> Self {
+    pub(super) fn new(start: &World, lesson: Option<&Lesson>) -> Self {
         let mut slots = Slots::default();
-        slots.fit(topology);
+        slots.fit(start.topology());
         slots.is_guided = lesson.is_some();
+        if !slots.is_guided {
+            parts::rank_regions_by(start, &mut slots);
+        }
         let mut view = Self { slots, rows: DEFAULT_ROWS, ..Self::default() };
         if let Some(lesson) = lesson {
             view.set_draw_options(&lesson.draw);
@@ -174,7 +179,8 @@ impl ViewState {
 
     /// Folds a region's servers into a row, or unfolds them.
     pub(super) fn fold(&mut self, cluster: ClusterId) {
-        let layout = Layout::new(&self.slots, self.hints);
+        let hints = self.stage.key().map_or(self.hints, |key| key.hints);
+        let layout = Layout::new(&self.slots, hints);
         let Some(now) = layout.cluster(cluster) else {
             return;
         };
@@ -236,6 +242,7 @@ impl ViewState {
             told: caption.event,
             topics: lesson.as_deref().map(LessonView::text_entities).unwrap_or_default(),
             shown,
+            flow_view: flows::flow_view(playback),
             unfolding,
             hides_idle_consoles: (lesson.is_some() || stage::is_run_by_controls(playback))
                 && !stage::names_console(&caption, playback.world()),
@@ -278,6 +285,7 @@ impl ViewState {
             slide: None,
             playground: self.playground(playback),
             controls: self.controls(playback),
+            flow_choices: self.flow_choices(playback),
             status_table: self.status_table(playback),
             chart: self.chart(timeline, is_playing),
             sliders: self.sliders(timeline, &stage),

@@ -10,7 +10,7 @@ use windtunnel_panels::journey::{MessageKey, copies};
 use windtunnel_query::Entity;
 use windtunnel_query::events::told_message::told_message;
 use windtunnel_query::names::Names;
-use windtunnel_stage::layout::{Slots, Unfolding};
+use windtunnel_stage::layout::{FlowView, Slots, Unfolding};
 use windtunnel_stage::parts::{self, Attention};
 
 use super::ViewState;
@@ -32,6 +32,8 @@ pub(super) struct StageFocus {
     pub(super) topics: Vec<Entity>,
     /// The streams and apps to which the stage is limited; empty if it shows all.
     pub(super) shown: Vec<Entity>,
+    /// Which of the flows that are derived from the world are shown.
+    pub(super) flow_view: FlowView,
     /// When regions show their servers.
     pub(super) unfolding: Unfolding,
     /// True in a lesson and after the use of a control, unless the caption names a console.
@@ -44,7 +46,8 @@ pub(super) struct StageKey {
     subject: StageFocus,
     actor: Option<ProcId>,
     focus: Focus,
-    hints: LayoutHints,
+    /// The room for the picture.
+    pub(super) hints: LayoutHints,
     plain: Vec<Entity>,
 }
 
@@ -112,12 +115,13 @@ impl ViewState {
                 [timeline.world(), timeline.history().head()],
             );
         }
+        let has_show = subject.flow_view != FlowView::Off;
         let key = StageKey {
             world: self.world_key(timeline),
             subject,
             actor: timeline.actor(),
             focus: self.focus.clone(),
-            hints: self.hints,
+            hints: if has_show { super::flows::below_show(self.hints) } else { self.hints },
             plain: self.plain.clone(),
         };
         self.stage.get(key, (timeline, &mut self.slots, self.offered.as_slice()), build)
@@ -145,7 +149,9 @@ fn build(
         offered,
         actor: key.actor,
         hides_idle_consoles: key.subject.hides_idle_consoles,
+        omits_consoles: false,
     };
+    slots.flow_view = key.subject.flow_view;
     slots.unfolding = key.subject.unfolding;
     Arc::new(parts::build(world, slots, key.hints, attention))
 }

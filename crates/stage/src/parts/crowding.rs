@@ -1,0 +1,37 @@
+//! Says whether all flows of a world fit on the stage in full.
+
+use windtunnel_engine::world::World;
+use windtunnel_model::{LayoutHints, Path, Stage};
+use windtunnel_query::copies::flow::Flow;
+
+use super::{Attention, build};
+use crate::layout::{REGION_PADDING, Slots};
+
+/// Returns whether the stage has room for every stream with its messages, for every consumer and app, and for
+/// every arrow between the streams. Of `slots`, only the file's options and the order of the regions count,
+/// so that the answer does not change with each command, with a fold, or after a reload.
+pub fn fits_in_full(world: &World, slots: &Slots, hints: LayoutHints) -> bool {
+    let mut fresh = Slots::default();
+    fresh.draw = slots.draw.clone();
+    fresh.start.clone_from(&slots.start);
+    fresh.fit(world.topology());
+    for cluster in world.topology().cluster_ids() {
+        fresh.fold(cluster, true);
+    }
+    let attention = Attention { omits_consoles: true, ..Attention::default() };
+    let stage = build(world, &mut fresh, hints, attention);
+    let layout = fresh.layout(hints);
+    let mut rows = layout.clusters.iter().flat_map(|cluster| &cluster.stream_rows);
+    stage.window.contains(&stage.bounds)
+        && rows.all(|row| !row.is_line && row.lanes.more.is_none())
+        && stage.clusters.iter().all(|cluster| cluster.more_apps.is_empty())
+        && stage.flows.len() == Flow::all(world).len()
+        && !stage.flows.iter().any(|line| is_at_edge(&stage, &line.path))
+}
+
+/// Returns whether an arrow takes the way around the streams, at the left or right edge of the stage.
+pub fn is_at_edge(stage: &Stage, path: &Path) -> bool {
+    let panels = stage.clusters.iter().map(|it| it.rect).reduce(|all, it| all.union(&it));
+    let inner = panels.unwrap_or(stage.bounds).grow(1.0 - REGION_PADDING);
+    path.legs().any(|[a, b]| a.x == b.x && !(inner.x..inner.right()).contains(&a.x))
+}
