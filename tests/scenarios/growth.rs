@@ -2,7 +2,7 @@
 
 use windtunnel_console::describe_consequence;
 use windtunnel_engine::kernel::{EventKind, LinkSpec, Span};
-use windtunnel_engine::world::faults::CUT;
+use windtunnel_engine::world::faults::{CRASH, CUT};
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, ClusterLink, Growth, Input};
 use windtunnel_testing::check::{has_converged, has_recovered, nothing_is_lost};
@@ -143,6 +143,62 @@ fn a_link_between_running_regions_needs_no_restart_of_the_leaf() {
     assert_eq!((hubs("ap/n1"), hubs("c/n1"), cluster.count_exits()), (1, 2, exits));
     let ring = Growth::AddLink { link: ClusterLink::leaf("ap", "eu") };
     assert!(cluster.grow(ring).contains("must not form a loop"));
+}
+
+fn unlink(a: &str, b: &str) -> Growth {
+    Growth::RemoveLink { a: a.to_owned(), b: b.to_owned() }
+}
+
+#[test]
+fn a_removed_leaf_link_closes_without_a_restart_and_can_be_added_again() {
+    let mut cluster = Cluster::with_servers(3).stream("S", R3);
+    cluster.grow(leaf("eu", 3));
+    let mirror = r#"{"name":"M","mirror":{"name":"S","external":{"api":"$JS.c.API"}}}"#;
+    cluster.client("cli-eu").create_stream(mirror);
+    cluster.client(APP).publish(1);
+    cluster.run_for(Span::secs(2));
+    let exits = cluster.count_exits();
+    let state = |cluster: &Cluster| {
+        let world = &cluster.world;
+        let ends: usize = world.servers().map(|(.., it)| it.router().leafs().count()).sum();
+        (ends, world.are_joined(ClusterId(0), ClusterId(1)), store(world, ClusterId(1), "M").len())
+    };
+    assert_eq!(state(&cluster), (6, true, 1));
+
+    // A server that is down reads the file when it starts.
+    cluster.apply_input(&CRASH.at("eu/n3"));
+    assert!(cluster.grow(unlink("c", "eu")).contains("M in eu cannot reach"));
+    cluster.apply_input(&Input::HealAll);
+    cluster.client(APP).publish(1);
+    cluster.run_for(SETTLE);
+    assert_eq!(state(&cluster), (0, false, 1));
+    assert!(cluster.refusal_of(unlink("c", "eu")).contains("no leaf link"));
+
+    assert_eq!(cluster.grow(Growth::AddLink { link: ClusterLink::leaf("eu", "c") }), "");
+    cluster.run_for(Span::secs(90));
+    assert_eq!((state(&cluster), cluster.count_exits()), ((6, true, 2), exits + 1));
+}
+
+#[test]
+fn a_leaf_keeps_its_other_hub_when_the_first_is_removed() {
+    for is_cut in [false, true] {
+        let mut cluster = Cluster::with_servers(1);
+        cluster.grow(leaf("eu", 1));
+        cluster.grow(region("ap", 1, None));
+        cluster.grow(Growth::AddLink { link: ClusterLink::leaf("eu", "ap") });
+        if is_cut {
+            cluster.apply_input(&CUT.between("eu", "ap"));
+        }
+        cluster.grow(unlink("eu", "c"));
+        for inputs in [vec![Input::HealAll], vec![CUT.between("eu", "ap"), Input::HealAll]] {
+            for input in &inputs {
+                cluster.apply_input(input);
+            }
+            cluster.run_for(SETTLE);
+            let leaf = cluster.world.server(cluster.world.process("eu/n1").unwrap()).unwrap();
+            assert_eq!(leaf.router().leafs().map(|it| it.cluster).collect::<Vec<_>>(), ["ap"]);
+        }
+    }
 }
 
 #[test]

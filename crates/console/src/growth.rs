@@ -36,6 +36,7 @@ pub(super) fn read(invocation: &Invocation, world: &World) -> Option<Result<Grow
         }
         Verb::AddServer => Growth::AddServer { cluster: word(0) },
         Verb::AddLink => Growth::AddLink { link: link(&word(1)) },
+        Verb::RemoveLink => Growth::RemoveLink { a: word(0), b: word(1) },
         Verb::Deny => {
             let subjects = patterns(&word(2)).map(str::to_owned).collect();
             Growth::Deny { a: word(0), b: word(1), subjects }

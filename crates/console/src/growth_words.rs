@@ -15,6 +15,7 @@ pub fn describe_growth(growth: &Growth) -> String {
         }
         Growth::AddServer { cluster } => format!("{cluster} gets another server"),
         Growth::AddLink { link } => format!("{} gets {}", link.from, describe_link(link)),
+        Growth::RemoveLink { a, b } => format!("the leaf link {a} – {b} is removed"),
         Growth::Deny { a, b, subjects } if subjects.is_empty() => {
             format!("the leaf link {a} – {b} is set to carry all subjects")
         }
@@ -28,7 +29,7 @@ pub fn describe_growth(growth: &Growth) -> String {
 
 /// Returns whether [`describe_growth`] begins with a name, which keeps its case.
 pub const fn growth_begins_with_name(growth: &Growth) -> bool {
-    !matches!(growth, Growth::AddRegion { .. } | Growth::Deny { .. })
+    !matches!(growth, Growth::AddRegion { .. } | Growth::RemoveLink { .. } | Growth::Deny { .. })
 }
 
 /// Returns a consequence in one or two sentences.
@@ -57,6 +58,9 @@ pub fn describe_consequence(consequence: &Consequence) -> String {
             "{from} and {to} can already reach each other. Leaf links must not form a loop: servers that \
              detect a loop close a link and try again every 30 s."
         ),
+        Consequence::CutOffCopies(streams) => {
+            format!("Without this link, {} cannot reach an origin.", windtunnel_text::list(streams))
+        }
         Consequence::Retired { server } => format!(
             "{server} no longer counts towards a majority and cannot come back. Other servers take over \
              its replicas."

@@ -163,7 +163,12 @@ fn links(world: &World, end: Option<&str>) -> Vec<Line> {
     let mut has_rows = false;
     for ((a, b), link) in world.sim().links() {
         let shown = end.is_none_or(|end| belongs(a, end) || belongs(b, end));
-        if !shown || world.is_removed(a) || world.is_removed(b) {
+        // The network between two regions outlasts their leaf link, but carries nothing.
+        let is_unused = world.server(a).and(world.server(b)).is_some()
+            && world.cluster_of(a) != world.cluster_of(b)
+            && world.cluster_link(a, b).is_none()
+            && !link.is_faulty();
+        if !shown || is_unused || world.is_removed(a) || world.is_removed(b) {
             continue;
         }
         has_rows = true;

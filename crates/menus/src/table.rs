@@ -130,6 +130,7 @@ pub const ACTIONS: &[MenuAction] = &[
     ADD_SERVER,
     ADD_LINK,
     action(AppliesTo::LeafLink, "Deny subjects", "region deny {leaf} {hub} ?{denied}"),
+    action(AppliesTo::LeafLink, "Remove link", "region unlink {leaf} {hub}"),
     action(AppliesTo::Server, "Retire{dead}", "server cluster peer-remove {server} --force"),
     action(AppliesTo::Server, "Show details", "server info {server}"),
     // The acks are listed after this action, so that a double click does not acknowledge the message.

@@ -45,6 +45,7 @@ pub(super) fn describe_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
             Growth::AddRegion { .. } => exact(Topic::NewRegion),
             Growth::AddServer { .. } => exact(Topic::NewServer),
             Growth::AddLink { .. } => exact(Topic::NewLink),
+            Growth::RemoveLink { .. } => exact(Topic::RemovedLink),
             Growth::Deny { .. } => exact(Topic::DeniedSubjects),
             Growth::Tag { .. } => exact(Topic::NewTags),
             Growth::Retire { .. } => exact(Topic::Retired),

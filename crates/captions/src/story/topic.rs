@@ -119,6 +119,7 @@ topics! {
     NewServer => normal(94, Fixed("new server")),
     NewRegion => normal(94, Fixed("new region")),
     NewLink => normal(94, Fixed("new link")),
+    RemovedLink => normal(94, Fixed("link removed")),
     DeniedSubjects => normal(94, Fixed("denied subjects")),
     Crashes => fault(93, OfProcess("crashes")),
     CrashCausesOutage => fault(93, OfProcess("crashes")).repeats(Topic::Crashes),

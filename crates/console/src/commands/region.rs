@@ -11,7 +11,7 @@ pub(super) const REGION: Command = Command::new(
     "If real servers would need a restart, the simulated servers restart too, one at a time.",
     "To retire a dead server: nats server cluster peer-remove SERVER",
 ])
-.subs(&[ADD, ADD_SERVER, LINK, DENY])
+.subs(&[ADD, ADD_SERVER, LINK, UNLINK, DENY])
 .console_only();
 
 /// The flag that confirms a loss of data.
@@ -63,6 +63,16 @@ const LINK: Command = Command::new("link", "Link two regions")
         LATENCY,
     ]]);
 
+const ONE_END: Arg = Arg::required("a", ArgumentKind::Cluster, "The region at one end");
+const OTHER_END: Arg = Arg::required("b", ArgumentKind::Cluster, "The region at the other end");
+
+const UNLINK: Command = Command::new("unlink", "Remove the leaf link between two regions")
+    .more(&[
+        "The leaf's servers reload their configuration without that remote. No server restarts.",
+    ])
+    .verb(Verb::RemoveLink)
+    .args(&[ONE_END, OTHER_END]);
+
 const DENY: Command = Command::new("deny", "Set the subjects that a leaf link does not carry")
     .more(&[
         "They are the leaf's deny_imports and deny_exports.",
@@ -70,8 +80,8 @@ const DENY: Command = Command::new("deny", "Set the subjects that a leaf link do
     ])
     .verb(Verb::Deny)
     .args(&[
-        Arg::required("a", ArgumentKind::Cluster, "The region at one end"),
-        Arg::required("b", ArgumentKind::Cluster, "The region at the other end"),
+        ONE_END,
+        OTHER_END,
         Arg::new(
             "subjects",
             ArgumentKind::Pattern,

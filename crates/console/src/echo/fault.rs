@@ -91,6 +91,9 @@ fn growth_line(growth: &Growth) -> String {
             words.add("add-server").arg(cluster).add("--force");
         }
         Growth::AddLink { link: new } => link(words.add("link").arg(&new.from).arg(&new.to), new),
+        Growth::RemoveLink { a, b } => {
+            words.add("unlink").arg(a).arg(b);
+        }
         Growth::Deny { a, b, subjects } => {
             let subjects = Some(subjects.join(",")).filter(|all| !all.is_empty());
             words.add("deny").arg(a).arg(b).optional_arg(subjects.as_deref());

@@ -69,6 +69,8 @@ pub enum Verb {
     AddServer,
     /// `region link`
     AddLink,
+    /// `region unlink`
+    RemoveLink,
     /// `region deny`
     Deny,
     /// `nats server cluster peer-remove`

@@ -1,6 +1,6 @@
 //! A new configuration file: a running server takes a part of it at once, and the rest when it starts again.
 //!
-//! With nats-server 2.15.1 a reload adds a hub to the leaf remotes, and the servers of a cluster or
+//! With nats-server 2.15.1 a reload adds and removes leaf remotes, and the servers of a cluster or
 //! super-cluster tell each other of new servers. A reload refuses to change the domain or the denied
 //! subjects of a remote, to listen for leaves, and to add a `cluster` or `gateway` block.
 
@@ -31,6 +31,7 @@ impl ServerConfig {
     fn reloaded(&self, file: &Self) -> Self {
         let mut config = Self {
             retired: file.retired.clone(),
+            leafs: file.leafs.clone(),
             tags: file.tags.clone(),
             jetstreams: file.jetstreams.clone(),
             first_leaders: file.first_leaders.clone(),
@@ -42,10 +43,10 @@ impl ServerConfig {
         if !self.gateways.is_empty() {
             config.gateways.clone_from(&file.gateways);
         }
-        for (n, remote) in file.leafs.iter().enumerate() {
-            match config.leafs.get_mut(n) {
-                Some(known) => known.servers.clone_from(&remote.servers),
-                None => config.leafs.push(remote.clone()),
+        for remote in &mut config.leafs {
+            if let Some(known) = self.leafs.iter().find(|known| known.cluster == remote.cluster) {
+                remote.deny_imports.clone_from(&known.deny_imports);
+                remote.deny_exports.clone_from(&known.deny_exports);
             }
         }
         config
@@ -91,10 +92,11 @@ impl Server {
         if config.members != before.members {
             router.clients.announce(cx, false);
         }
-        for remote in before.leafs.len()..config.leafs.len() {
-            router.dial_hub(cx, remote);
-        }
+        let changes = router.reload_hubs(cx, &before.leafs);
         router.dial_gateways(cx);
+        if !changes.is_empty() {
+            self.change_interest(cx, changes);
+        }
         self.update_meta_contacts(cx);
         if let Some(delay) = restart_in {
             cx.set_timer(delay, Timer::Restart);

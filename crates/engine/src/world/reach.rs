@@ -19,17 +19,25 @@ impl World {
         let cluster =
             |id| if self.server(id).is_some() && runs(id) { self.home_of(id) } else { None };
         let working = sim.links().filter(|(_, link)| !link.is_faulty());
-        let hops: BTreeSet<(ClusterId, ClusterId)> =
+        let mut hops: BTreeSet<(ClusterId, ClusterId)> =
             working.filter_map(|((a, b), _)| cluster(a).zip(cluster(b))).collect();
+        // The network between two clusters outlasts a leaf link that is removed.
+        let linked = self.linked_clusters();
+        hops.retain(|&(a, b)| linked.contains(&(a, b)) || linked.contains(&(b, a)));
         find_path(self, &hops, &[from], to).is_some()
     }
 
     /// Returns the clusters through which messages go from one to another without faults, both included.
     pub fn route(&self, from: ClusterId, to: ClusterId) -> Option<Vec<ClusterId>> {
-        let ends = self.topology.links.iter();
-        let hops =
-            ends.filter_map(|link| self.cluster_id(&link.from).zip(self.cluster_id(&link.to)));
-        find_path(self, &hops.collect(), &[from], to)
+        find_path(self, &self.linked_clusters(), &[from], to)
+    }
+
+    /// Returns the two ends of each link in the topology.
+    fn linked_clusters(&self) -> BTreeSet<(ClusterId, ClusterId)> {
+        let links = self.topology.links.iter();
+        links
+            .filter_map(|link| self.cluster_id(&link.from).zip(self.cluster_id(&link.to)))
+            .collect()
     }
 
     /// Returns whether the links along these clusters carry a subject from the first to the last, when they

@@ -32,6 +32,8 @@ impl World {
         let members = self.named_servers(cluster);
         let (me, name) = members.get(server)?.clone();
         let is_from_leaf = |link: &ClusterLink| link.kind == LinkKind::Leaf && link.to == spec.name;
+        // A hub keeps its port when its last leaf is removed, because only the leaf's file changes then.
+        let has_leaf_port = |id| self.server(id).is_some_and(|it| it.config_file().accepts_leafs);
         let jetstream = self.topology.jetstream_of(cluster);
         let retired = self.retired.iter().filter(|id| self.jetstream_of(**id) == jetstream);
         Some(ServerConfig {
@@ -58,7 +60,8 @@ impl World {
                     own.leads_first.iter().map(move |it| (it.clone(), server))
                 })
                 .collect(),
-            accepts_leafs: self.topology.links.iter().any(is_from_leaf),
+            accepts_leafs: self.topology.links.iter().any(is_from_leaf)
+                || self.processes_of(cluster).any(has_leaf_port),
             retired: retired.map(|id| (*id, self.cluster_name(*id).into())).collect(),
         })
     }

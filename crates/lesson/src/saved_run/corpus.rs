@@ -10,7 +10,7 @@ use windtunnel_engine::client::app_config::Source;
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::{Answer, Behaviour, Call, kv, object};
 use windtunnel_engine::world::faults::FAULTS;
-use windtunnel_engine::world::{Input, World};
+use windtunnel_engine::world::{Growth, Input, World};
 use windtunnel_testing::in_repository;
 use windtunnel_what_if::{RecordedRun, Repeat, Script};
 
@@ -125,6 +125,8 @@ fn the_recorded_links_have_every_kind_of_input() {
         let mut faults = select!(inputs, Input::Fault(fault) => fault);
         assert!(faults.any(|fault| fault.kind == kind), "no link has {kind:?}");
     }
+    let mut growths = select!(inputs, Input::Grow(growth) => growth);
+    assert!(growths.any(|growth| matches!(growth, Growth::RemoveLink { .. })));
 
     let calls: Vec<_> = select!(inputs, Input::Call { call, .. } => call).collect();
     assert_covered!(calls.iter() =>

@@ -67,7 +67,10 @@ impl Regions {
                 }
             }
             Growth::AddLink { link } => self.add_link(link),
-            Growth::Deny { .. } | Growth::Tag { .. } | Growth::Retire { .. } => {}
+            Growth::RemoveLink { .. }
+            | Growth::Deny { .. }
+            | Growth::Tag { .. }
+            | Growth::Retire { .. } => {}
         }
     }
 

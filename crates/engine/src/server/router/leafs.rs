@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::jetstream::cow::CowMap;
 use crate::kernel::{ConnId, ProcId, Span};
 use crate::nats::Subject;
-use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, Note};
+use crate::server::{Frame, LEAF_PORT, LeafInfo, LeafOp, LeafRemote, Note};
 
 use super::domain::LeafFilter;
 use super::{Context, InterestChange, InterestKey, Router, Timer};
@@ -97,6 +97,41 @@ impl Router {
         cx.set_timer(DIAL_TIMEOUT, Timer::LeafDialTimeout(remote, conn));
     }
 
+    /// Follows a reload, after which the hubs that were `before` may be gone or have other indexes. Closes
+    /// the connections to those that are gone, and dials the new ones.
+    pub(crate) fn reload_hubs(
+        &mut self,
+        cx: &mut Context<'_>,
+        before: &[LeafRemote],
+    ) -> Vec<InterestChange> {
+        let config = Arc::clone(&self.config);
+        let new_index = |old: usize| {
+            let known = before.get(old)?;
+            config.leafs.iter().position(|hub| hub.cluster == known.cluster)
+        };
+        // The timers of a dial name the old index, so a hub that has moved is dialled anew.
+        for (_, dial) in self.dialling.extract_if(.., |old, _| new_index(*old) != Some(*old)) {
+            if let Some(conn) = dial.conn {
+                cx.close(conn);
+            }
+        }
+        let mut removed = Vec::new();
+        for (conn, leaf) in &mut self.leafs {
+            let Some(old) = leaf.remote else { continue };
+            // With an index beyond the list, the connection still leads to a hub, but is not dialled again.
+            leaf.remote = Some(new_index(old).unwrap_or(usize::MAX));
+            if new_index(old).is_none() {
+                removed.push(*conn);
+            }
+        }
+        for remote in 0..config.leafs.len() {
+            if new_index(remote) != Some(remote) {
+                self.dial_hub(cx, remote);
+            }
+        }
+        removed.into_iter().flat_map(|conn| self.close_leaf(cx, conn, LEAF_RETRY)).collect()
+    }
+
     /// Gives up an unanswered dial to a hub's server, and dials the next one.
     pub(crate) fn on_hub_dial_timeout(
         &mut self,
@@ -173,6 +208,7 @@ impl Router {
         let remote = self.leafs.remove(&conn).and_then(|leaf| leaf.remote);
         if !self.is_stopping
             && let Some(remote) = remote
+            && remote < self.config.leafs.len()
         {
             cx.set_timer(retry, Timer::DialLeaf(remote));
         }

@@ -27,6 +27,13 @@ pub enum Growth {
         /// The link.
         link: ClusterLink,
     },
+    /// A leaf link is removed: the servers of the leaf reload their configuration without that remote.
+    RemoveLink {
+        /// The cluster at one end.
+        a: String,
+        /// The cluster at the other.
+        b: String,
+    },
     /// A leaf link gets another list of subjects that it carries in neither direction.
     Deny {
         /// The cluster at one end.

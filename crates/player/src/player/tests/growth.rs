@@ -42,6 +42,22 @@ fn one_region_grows_to_three_regions_by_pointing() {
 }
 
 #[test]
+fn a_leaf_link_is_removed_from_its_menu() {
+    let mut player = open_playground("empty-regions");
+    let [leaf, hub] = ["eu-west/n1", "us-east/n1"].map(|it| player.world().process(it).unwrap());
+    let link = Entity::link(leaf, hub);
+    let drawn = player.stage().links.len();
+    player.click(link.clone());
+    player.submit_form(&link, "Remove link", &[]);
+    assert_eq!(player.world().topology().links, []);
+    assert!(player.stage().links.len() < drawn);
+    assert_contains(&player.all_captions(), "The leaf link eu-west – us-east is removed.");
+    assert_eq!(player.reloaded().world().digest(), player.world().digest());
+    player.complete(PlayerCommand::Undo);
+    assert_eq!(player.stage().links.len(), drawn);
+}
+
+#[test]
 fn a_retired_server_leaves_the_stage() {
     let mut player = open_playground("replicas");
     player.submit_form(&Entity::Cluster(US), "Add server", &[]);

@@ -41,6 +41,8 @@ pub enum Consequence {
         /// The cluster at its other end.
         to: String,
     },
+    /// No links lead from these streams to one of their origins any more.
+    CutOffCopies(Vec<String>),
     /// A server leaves its groups for good.
     Retired {
         /// The server, as `cluster/server`.
@@ -114,9 +116,32 @@ impl World {
                 consequences
                     .push(Consequence::Loop { from: link.from.clone(), to: link.to.clone() });
             }
+            Growth::RemoveLink { .. } => consequences.extend(self.cut_off_copies(&grown)),
             _ => {}
         }
         consequences
+    }
+
+    /// Returns the warning about the streams that have a route to an origin here, but none in `changed`.
+    fn cut_off_copies(&self, changed: &Self) -> Option<Consequence> {
+        let mut names = Vec::new();
+        for copy in self.streams() {
+            let mut origins = copy.origins().filter_map(|it| self.origin_cluster(copy.cluster, it));
+            let is_cut_off = origins.any(|origin| {
+                self.route(copy.cluster, origin).is_some()
+                    && changed.route(copy.cluster, origin).is_none()
+            });
+            if is_cut_off {
+                names.push(format!(
+                    "{} in {}",
+                    copy.name, self.topology.clusters[copy.cluster].name
+                ));
+            }
+        }
+        if names.is_empty() {
+            return None;
+        }
+        Some(Consequence::CutOffCopies(names))
     }
 
     /// Returns the note that the newest leaf depends on its hub, if the hub is linked to other regions too.

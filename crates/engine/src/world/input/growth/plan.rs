@@ -40,18 +40,9 @@ impl World {
                 ));
             }
             Growth::AddLink { link } => self.plan_leaf_link(&mut topology, link),
+            Growth::RemoveLink { a, b } => _ = topology.links.remove(self.find_leaf_link(a, b)?),
             Growth::Deny { a, b, subjects } => {
-                self.find_cluster(a)?;
-                self.find_cluster(b)?;
-                let mut leaf_links =
-                    topology.links.iter_mut().filter(|link| link.kind == LinkKind::Leaf);
-                let link =
-                    leaf_links.find(|link| [(a, b), (b, a)].contains(&(&link.from, &link.to)));
-                let link = link.ok_or_else(|| {
-                    InputError::Growth(format!(
-                        "there is no leaf link between {a} and {b}; 'topology' lists the links"
-                    ))
-                })?;
+                let link = &mut topology.links[self.find_leaf_link(a, b)?];
                 link.deny_imports.clone_from(subjects);
                 link.deny_exports.clone_from(subjects);
             }
@@ -133,6 +124,20 @@ impl World {
             }
         }
         topology.links.push(link.clone());
+    }
+
+    /// Returns the index of the leaf link between two clusters, whichever of them is the hub.
+    fn find_leaf_link(&self, a: &str, b: &str) -> Result<usize, InputError> {
+        self.find_cluster(a)?;
+        self.find_cluster(b)?;
+        let found = self.topology.links.iter().position(|link| {
+            link.kind == LinkKind::Leaf && [(a, b), (b, a)].contains(&(&link.from, &link.to))
+        });
+        found.ok_or_else(|| {
+            InputError::Growth(format!(
+                "there is no leaf link between {a} and {b}; 'topology' lists the links"
+            ))
+        })
     }
 
     /// Returns the names `n1`, `n2` … that no server has or had in the JetStream of `cluster`. With `None`,
