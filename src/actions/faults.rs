@@ -13,6 +13,7 @@ use super::fault_levels::fault_levels;
 use super::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
+use crate::what_if::TestDesignButton;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::popover::Popover;
 use crate::widgets::toggles::{Checkbox, checkbox};
@@ -47,6 +48,7 @@ pub(crate) fn FaultsMenu() -> impl IntoView {
                     <ActiveFaults done/>
                     <UsualFaults apply/>
                     <SelectionFaults apply/>
+                    <div class="fault-list__row"><TestDesignButton done/></div>
                 </div>
                 <PartitionControls done/>
             </Show>

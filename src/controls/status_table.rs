@@ -18,7 +18,9 @@ pub(crate) fn StatusTable() -> impl IntoView {
     let current = Memo::new(move |_| player.model.read().status_table.clone());
     Effect::new(move |before: Option<Option<Arc<StatusTableView>>>| {
         let now = current.get()?;
-        if let Some(before) = before.flatten().filter(|before| before.table == now.table) {
+        if let Some(before) = before.flatten()
+            && (&before.labels, &before.columns) == (&now.labels, &now.columns)
+        {
             player
                 .announcer
                 .append(AnnouncementPart::StatusTable, &describe_changes(&before, &now));
@@ -32,14 +34,14 @@ pub(crate) fn StatusTable() -> impl IntoView {
 /// Returns a line for each row that has changed, with the new answers in it.
 fn describe_changes(before: &StatusTableView, now: &StatusTableView) -> String {
     let mut lines = Vec::new();
-    for ((row, old), new) in now.table.rows.iter().zip(&before.rows).zip(&now.rows) {
-        let cells = now.table.columns.iter().zip(old).zip(new);
+    for ((label, old), new) in now.labels.iter().zip(&before.rows).zip(&now.rows) {
+        let cells = now.columns.iter().zip(old).zip(new);
         let changed: Vec<String> = cells
             .filter(|((_, old), new)| old != new)
             .map(|((column, _), new)| format!("{column} {}", new.name()))
             .collect();
         if !changed.is_empty() {
-            lines.push(format!("{}: {}", row.label, changed.join(", ")));
+            lines.push(format!("{label}: {}", changed.join(", ")));
         }
     }
     lines.join("\n")

@@ -18,6 +18,7 @@ use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
+use crate::what_if::TestDesignButton;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The text, the controls and the last call of a playground. In a small window, only the main controls stand
@@ -39,6 +40,9 @@ pub(super) fn PlaygroundColumn(
         std::iter::once(None).chain(for_typing.map(Some)).collect::<Vec<_>>()
     });
     let shows_tabs = move || has_tabs.get() && tabs.read().len() > 1;
+    let has_derived_table = Memo::new(move |_| {
+        player.model.read().status_table.as_ref().is_some_and(|it| it.is_derived)
+    });
     let shows_all = RwSignal::new(false);
     let shows_ideas = RwSignal::new(false);
     let text = move || {
@@ -65,6 +69,7 @@ pub(super) fn PlaygroundColumn(
                 <ControlList/>
                 <LiveChart/>
                 <StatusTable/>
+                <Show when=move || has_derived_table.get()><TestDesignButton/></Show>
             </div>
             <div class="playground__foot" hidden=is_typing><LastCallCard/></div>
             {replaced(move || way_on(player, playground.get()?.as_ref(), shows_ideas))}

@@ -43,7 +43,7 @@ use crate::state::opener::Opener;
 use crate::state::overlays::{Overlays, focus_stage};
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
-use crate::what_if::PreparedSlide;
+use crate::what_if::{DesignTestDialog, PreparedSlide};
 use crate::widgets::definition::focus_next_word;
 use crate::widgets::popover;
 
@@ -191,6 +191,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
                 <ShareDialog open=panels.share/>
                 <LessonsDialog open=panels.lessons/>
                 <SavedWorkDialog open=panels.saved_work/>
+                <DesignTestDialog open=panels.design_test/>
             })}
         </div>
     }

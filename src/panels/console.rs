@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use super::console_entry::{Entry, PrintedEntry, announce_output, restored_transcript};
 use super::console_question::{give_files, question, waiting};
+use super::design_row::DesignRow;
 use crate::browser::focus;
 use crate::browser::read_file::{allow_drop, take_dropped_files};
 use crate::state::announcer::AnnouncementPart;
@@ -149,6 +150,7 @@ pub(crate) fn Console() -> impl IntoView {
     let on_drop = move |event| give_files(player, take_dropped_files(&event));
     view! {
         <div class="console" on:dragover=allow_drop on:drop=on_drop>
+            <DesignRow/>
             <div
                 class="console__out"
                 node_ref=output

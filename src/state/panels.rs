@@ -34,6 +34,7 @@ pub(crate) struct Panels {
     pub(crate) export: RwSignal<bool>,
     pub(crate) lessons: RwSignal<bool>,
     pub(crate) saved_work: RwSignal<bool>,
+    pub(crate) design_test: RwSignal<bool>,
 }
 
 impl Panels {

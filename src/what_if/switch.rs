@@ -8,6 +8,7 @@ use crate::browser::dom::focus_first;
 use crate::browser::focus;
 use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
+use crate::state::panels::Panels;
 use crate::widgets::translation::phrase;
 
 /// The switch between the two runs, and the button that ends the comparison.
@@ -82,12 +83,37 @@ pub(crate) fn RunSwitch() -> impl IntoView {
             </div>
         })
     };
+    let watched = Memo::new(move |_| {
+        player.what_if.read().watched.clone().filter(|_| names.read().is_none())
+    });
+    Effect::new(move || {
+        // The button that opened the run is gone with its dialog.
+        if watched.read().is_some() {
+            request_animation_frame(|| focus_first(".run-switch [aria-haspopup]"));
+        }
+    });
+    let results = expect_context::<Panels>().design_test;
+    let watched_run = move || {
+        let label = watched.get()?;
+        Some(view! {
+            <span class="run-switch__watched">{named_phrase(player, format!("Test: {label}"))}</span>
+            <button type="button" class="btn" aria-haspopup="dialog" on:click=move |_| results.set(true)>
+                "All rows"
+            </button>
+        })
+    };
+    let way_back = move || match (names.read().is_some(), watched.read().is_some()) {
+        (true, _) => "End comparison",
+        (false, true) => "Back to your design",
+        (false, false) => "Back to the original",
+    };
     let end = move |_| _ = player.command_what_if(WhatIf::end);
     view! {
         <div class="run-switch">
             {runs}
+            {watched_run}
             <button type="button" class="btn ghost" on:click=end>
-                {move || phrase(if names.read().is_some() { "End comparison" } else { "Back to the original" })}
+                {move || phrase(way_back())}
             </button>
         </div>
     }
@@ -101,7 +127,9 @@ fn announce_shown_run(player: PlayerHandle) {
         if what_if.slide.is_some() {
             return None;
         }
-        let pair = what_if.pair.as_ref()?;
+        let Some(pair) = &what_if.pair else {
+            return what_if.watched.as_ref().map(|label| format!("Test: {label}"));
+        };
         let index = usize::from(pair.shows_changed);
         let run = format!("{}: {}", PairModel::TITLES[index], pair.settings[index]);
         (!player.shows_outcomes() || pair.shows_both == Some(ComparedAt::Damage)).then_some(run)

@@ -16,6 +16,7 @@ import { started } from "../../tests/e2e/support/wait.mjs";
 
 const PLAYGROUND = "playground-empty.html";
 const SESSIONS = "crates/console/src/tests/heavy_sessions.txt";
+const DESIGN = "tests/compatibility/own-design.link";
 const BURST = "nats pub orders.new hi --count 10000";
 const ADD_STREAM = "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults";
 const ADD_STORE = "nats object add files --replicas 3";
@@ -133,6 +134,17 @@ const TRIES = [
     act: (page) => openLink(page, [publishes({ headers: [["A", "x".repeat(500_000)]] })]),
   },
   ...readFileSync(SESSIONS, "utf8").split("\n\n").map(typed),
+  {
+    name: "the test of a design with nine streams in two regions",
+    async act(page) {
+      await visit(page, `${host.url}?link#s=${readFileSync(DESIGN, "utf8").trim()}`);
+      await openTab(page, "Console");
+      const start = Date.now();
+      await button(page, "Test this design").click();
+      await page.getByRole("status").filter({ hasText: "are done" }).waitFor();
+      return `${((Date.now() - start) / 1000).toFixed(1)} s`;
+    },
+  },
   {
     name: "a what-if of 10,000 publishes",
     async act(page) {

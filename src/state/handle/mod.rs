@@ -22,6 +22,7 @@ use windtunnel_player::saved::SharedRun;
 use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_query::Entity;
+use windtunnel_query::outages::availability::StatusTableView;
 
 use super::announcer::{AnnouncementPart, Announcer};
 use super::opener::Opener;
@@ -146,6 +147,11 @@ impl PlayerHandle {
     /// Asks the player on the stage for something that the view model lacks, without subscribing to changes.
     pub(crate) fn query<T>(self, read: impl FnOnce(&Player) -> T) -> T {
         read(&self.state.read_value().player)
+    }
+
+    /// Returns the status table of the world on the stage, without subscribing to changes.
+    pub(crate) fn status_table(self) -> Option<Arc<StatusTableView>> {
+        self.state.try_update_value(|state| state.player.status_table())?
     }
 
     /// Reads the user's own player, even while a what-if is on the stage.

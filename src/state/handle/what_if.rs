@@ -18,9 +18,13 @@ impl PlayerHandle {
     ) -> Option<T> {
         let result = self.with_stage(command);
         self.refresh();
-        if self.what_if.with_untracked(|model| model.progress.is_some()) {
-            // The two outcomes need the room.
+        let (opens_run, is_testing) =
+            self.what_if.with_untracked(|it| (it.progress.is_some(), it.test.progress.is_some()));
+        if opens_run {
+            // The two outcomes, or the watched run, need the room.
             self.drawer_tab.set(None);
+        }
+        if opens_run || is_testing {
             let was_working =
                 self.state.try_update_value(|state| std::mem::replace(&mut state.working, true));
             if was_working == Some(false) {

@@ -207,7 +207,7 @@ impl Loader {
 
     /// Saves the work on the stage, and shows another player. One of our playgrounds is kept for its tab.
     fn replace_player(self, opened: Opened) {
-        if self.player.what_if.read_untracked().pair.is_some() {
+        if self.player.what_if.with_untracked(|it| it.pair.is_some() || it.watched.is_some()) {
             self.player.command_what_if(WhatIf::end);
         }
         self.autosave.save();

@@ -253,11 +253,12 @@ impl Writer {
             return;
         }
         self.status_table.clone_from(&model.status_table);
-        let Some(view) = &model.status_table else { return };
-        self.write("works", format!("{}: {}", view.table.title, view.table.columns.join(" | ")));
-        for (row, states) in view.table.rows.iter().zip(&view.rows) {
+        // A derived table has no author's words, and would repeat itself after each new stream.
+        let Some(view) = model.status_table.as_ref().filter(|it| !it.is_derived) else { return };
+        self.write("works", format!("{}: {}", view.title, view.columns.join(" | ")));
+        for (label, states) in view.labels.iter().zip(&view.rows) {
             let cells: Vec<&str> = states.iter().map(|it| it.sign().unwrap_or(it.name())).collect();
-            self.write("", format!("{}: {}", row.label, cells.join(" | ")));
+            self.write("", format!("{label}: {}", cells.join(" | ")));
         }
         for note in view.notes() {
             self.write("", note);

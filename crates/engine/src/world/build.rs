@@ -243,6 +243,19 @@ impl World {
         }
     }
 
+    /// Returns the servers of a cluster in the order in which a client that is added now would try them.
+    pub fn servers_for_new_client(&self, cluster: ClusterId) -> Vec<ProcId> {
+        let mut servers: Vec<ProcId> = self.processes_of(cluster).collect();
+        servers.rotate_left(self.next_server_in_turn(cluster));
+        servers
+    }
+
+    /// Returns the index of a server by round robin, so that the clients are spread over the servers.
+    fn next_server_in_turn(&self, cluster: ClusterId) -> usize {
+        let processes = self.clusters.iter().filter(|it| **it == cluster).count();
+        processes % self.processes_of(cluster).count().max(1)
+    }
+
     pub(super) fn add_client(&mut self, spec: &ClientSpec) {
         let Some(id) = self.cluster_id(&spec.cluster) else { return };
         let cluster = &self.topology.clusters[id];
@@ -250,8 +263,7 @@ impl World {
         let mut servers: Vec<ProcId> = self.processes_of(id).collect();
         let first = match &spec.server {
             Some(server) => cluster.servers.iter().position(|name| name == server).unwrap_or(0),
-            // Round robin, so that the clients are spread over the servers.
-            None => self.clusters.iter().filter(|c| **c == id).count() % servers.len().max(1),
+            None => self.next_server_in_turn(id),
         };
         servers.rotate_left(first);
         let settings = cluster.settings.get(&cluster.servers[first]);

@@ -86,13 +86,18 @@ impl World {
     }
 
     /// Returns the stream that stores a subject. If there are several, prefers the one in the cluster's
-    /// JetStream.
+    /// JetStream, and then one to which links carry the subject.
     pub fn stream_for_subject(&self, cluster: ClusterId, subject: &str) -> Option<StreamView<'_>> {
         let jetstream = self.topology.jetstream_of(cluster);
         let has_subject = |view: &StreamView<'_>| {
             view.config().is_some_and(|it| it.subjects.iter().any(|own| matches(own, subject)))
         };
-        self.streams().into_iter().filter(has_subject).min_by_key(|it| it.jetstream != jetstream)
+        let is_withheld = |view: &StreamView<'_>| {
+            view.jetstream != jetstream
+                && self.route(cluster, view.cluster).is_none_or(|it| !self.carries(&it, subject))
+        };
+        let rank = |view: &StreamView<'_>| (view.jetstream != jetstream, is_withheld(view));
+        self.streams().into_iter().filter(has_subject).min_by(|a, b| rank(a).cmp(&rank(b)))
     }
 
     /// Returns the stream that a name means in a cluster, if it works and a server reaches it.
@@ -124,12 +129,13 @@ impl World {
         }
     }
 
-    /// Returns what would keep a request of an application on this subject from being answered now.
+    /// Returns what would keep a request of an application on this subject from being answered now. A
+    /// server stands for an application that is connected to it.
     pub fn obstacle(&self, app: ProcId, subject: &str) -> Option<Obstacle> {
         if let Some(outage) = self.app_outage(app) {
             return Some(Obstacle::Outage(outage));
         }
-        let from = self.last_server(app)?;
+        let from = if self.server(app).is_some() { app } else { self.last_server(app)? };
         let (domain, addressee) = Addressee::parse(subject);
         let Some(cluster) = self.addressed_cluster(from, domain) else {
             return domain.map(|domain| Obstacle::UnknownDomain(domain.into()));

@@ -142,7 +142,10 @@ impl<L: LessonScript> Driver<L> {
     }
 
     /// Applies an input that comes from no script.
-    pub(crate) fn apply(
+    ///
+    /// # Errors
+    /// The budget is exceeded.
+    pub fn apply(
         &mut self,
         input: Input,
         world: &mut dyn Simulation,

@@ -27,6 +27,8 @@ mod saving;
 mod timeline;
 mod view_state;
 
+use std::sync::Arc;
+
 use windtunnel_captions::Story;
 use windtunnel_console::Terminal;
 use windtunnel_engine::kernel::Time;
@@ -36,6 +38,7 @@ use windtunnel_menus::run_until::{Suggestion, suggestions};
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_query::Entity;
 use windtunnel_query::apps::calls::{Calls, calls};
+use windtunnel_query::outages::availability::StatusTableView;
 use windtunnel_query::stores::files::{self, FilePanel};
 use windtunnel_what_if::Change;
 
@@ -197,6 +200,12 @@ impl Player {
     /// Returns the conditions to run to that make sense for the selected thing.
     pub fn suggested_conditions(&self) -> Vec<Suggestion> {
         suggestions(self.world(), self.view.selection())
+    }
+
+    /// Returns the author's status table, or else the one that is derived for the streams on the stage. The
+    /// view model has it only where it stands beside the stage.
+    pub fn status_table(&mut self) -> Option<Arc<StatusTableView>> {
+        self.view.status_table(&self.playback)
     }
 
     /// Returns the calls to show as code for the selected thing.

@@ -6,8 +6,11 @@
 //! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
 //! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
 //! one on the stage, and knows nothing of how they play.
+//!
+//! The `design_test` asks many what-ifs about faults at once, and its runs reach the stage in the same way.
 
 mod damage;
+mod design_test;
 mod leads;
 mod menu;
 mod model;
@@ -19,8 +22,9 @@ mod scoreboard;
 mod settled;
 mod side_by_side;
 mod source;
+mod watching;
 
-use windtunnel_engine::kernel::RecordedMoment;
+use windtunnel_engine::kernel::{Job, RecordedMoment};
 use windtunnel_engine::world::results::Results;
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_panels::lesson_panel::unlinked_words;
@@ -29,15 +33,17 @@ use windtunnel_what_if::{CHANGES, Change};
 use super::player::command::{Direction, PlayerCommand};
 use super::player::{Player, VERSION_NOTICE};
 use damage::Damage;
+use design_test::{DesignTest, Watch};
 use pair::{Pair, Session};
 use preparation::{Comparison, Preparation};
 use prepared::{Asked, Phase};
 use source::RunSource;
 
+pub use design_test::{Stop, StopEnding, StopGroup, TestReport, TestRow};
 pub use menu::{ChangeableThing, MenuChoice, MenuRow, WhatIfMenu};
 pub use model::{AnswerModel, ComparedAt, PairModel, PreparedSlide, WhatIfModel, WorkProgress};
 pub use pair::OnStage;
-pub use scoreboard::{ScoreCell, ScoreRow, Scoreboard};
+pub use scoreboard::{NewDamage, ScoreCell, ScoreRow, Scoreboard};
 pub use side_by_side::Still;
 
 /// The notice when an action ends a comparison.
@@ -59,6 +65,13 @@ pub struct WhatIf {
     own_session: Option<Session>,
     /// True if the user's own session was playing when they chose a change. `end` then resumes it.
     was_playing: bool,
+    test: Option<DesignTest>,
+    /// The run of the test that is being opened.
+    opening: Option<(Watch, Job<Result<Session, String>>)>,
+    /// The run of the test that has displaced the user's own.
+    watched: Option<Watch>,
+    /// True if the user has acted in that run.
+    has_changed_watched: bool,
 }
 
 /// Commands.
@@ -104,6 +117,7 @@ impl WhatIf {
 
     /// Stops the work.
     pub fn stop(&mut self) {
+        self.opening = None;
         if self.preparation.take().is_some() {
             self.asked = None;
         }
@@ -111,7 +125,9 @@ impl WhatIf {
 
     /// Works for a slice. Returns true if there is more to do.
     pub fn work(&mut self, stage: &mut OnStage<'_>) -> bool {
-        let Some(mut preparation) = self.preparation.take() else { return false };
+        let Some(mut preparation) = self.preparation.take() else {
+            return self.work_on_test(stage);
+        };
         match preparation.run_slice(stage.player.workers_mut()) {
             None => self.preparation = Some(preparation),
             Some(Ok(comparison)) => match &mut self.asked {
@@ -204,18 +220,23 @@ impl WhatIf {
     pub fn end(&mut self, stage: &mut OnStage<'_>) {
         self.end_pair(stage);
         if let Some(mut own_session) = self.own_session.take() {
+            if self.watched.is_some() {
+                // The exchange carries the choices over, and those of a watched run are not the user's.
+                stage.player.take_playground_of(&own_session.player);
+            }
             own_session.exchange(stage);
         }
         if self.was_playing {
             stage.player.dispatch(PlayerCommand::Resume);
         }
-        *self = Self::default();
+        *self = Self { test: self.test.take(), ..Self::default() };
     }
 
     /// Ends the comparison if the user has acted. They continue in the run on the stage, and their own
     /// session is kept.
     pub fn end_if_user_acted(&mut self, stage: &mut OnStage<'_>) {
         self.release_workers(stage);
+        self.note_action_in_watched_run(stage);
         let player = &*stage.player;
         if let Some(pair) = &mut self.pair
             && !player.runner().is_working()
@@ -281,8 +302,14 @@ impl WhatIf {
 
     /// Returns the data that the page shows for the what-if.
     pub fn model(&self) -> WhatIfModel {
+        let opening = self.opening.as_ref().map(|(watch, _)| WorkProgress {
+            what: format!("Opening the run “{}”", watch.row.label),
+            percent: 0,
+        });
         WhatIfModel {
-            progress: self.preparation.as_ref().map(Preparation::progress),
+            progress: self.preparation.as_ref().map(Preparation::progress).or(opening),
+            test: self.test.as_ref().map(DesignTest::report).unwrap_or_default(),
+            watched: self.watched.as_ref().map(|watch| watch.row.label.clone()),
             pair: self.pair.as_ref().map(|pair| pair.model.clone()),
             slide: self.slide(),
             is_away: self.pair.is_none() && self.own_session.is_some(),
@@ -303,12 +330,14 @@ impl WhatIf {
     }
 
     /// Returns the player to save for a reload in place of the one on the stage: a lesson that waits, or the
-    /// user's own run while it is compared. If this is `None`, the caller saves the player on the stage.
+    /// user's own run while it is compared or a test is watched. If this is `None`, the caller saves the
+    /// player on the stage.
     pub fn parked_session(&self) -> Option<&Player> {
-        let own = self
-            .own_session
-            .as_ref()
-            .filter(|own| self.pair.is_some() || own.player.playback().playthrough().is_some());
+        let own = self.own_session.as_ref().filter(|own| {
+            self.pair.is_some()
+                || self.watched.is_some()
+                || own.player.playback().playthrough().is_some()
+        });
         let original =
             self.pair.as_ref().filter(|pair| pair.model.shows_changed).map(|pair| &pair.hidden);
         own.or(original).map(|parked| &parked.player)
@@ -316,7 +345,8 @@ impl WhatIf {
 
     /// Returns whether the user has acted in a run that is not the one to save.
     fn is_stage_unsaved(&self) -> bool {
-        self.pair.is_none() && self.parked_session().is_some()
+        let only_watches = self.watched.is_some() && !self.has_changed_watched;
+        self.pair.is_none() && !only_watches && self.parked_session().is_some()
     }
 
     /// Returns the run that the next change applies to.
@@ -359,6 +389,7 @@ impl WhatIf {
         wanted: LinkedWhatIf,
     ) {
         self.preparation = None;
+        self.opening = None;
         match source {
             Ok(source) if source.is_approved(stage.player.workers_mut()) => {
                 let meter = stage.player.world().meter().clone();

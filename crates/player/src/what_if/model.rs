@@ -2,19 +2,23 @@
 
 use windtunnel_model::lesson::WordsView;
 
-use super::Scoreboard;
+use super::{Scoreboard, TestReport};
 
 /// The state of what-ifs.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct WhatIfModel {
     /// The work under way.
     pub progress: Option<WorkProgress>,
+    /// The state of *Test this design*.
+    pub test: TestReport,
+    /// The label of the test's row whose run has displaced the user's own.
+    pub watched: Option<String>,
     /// The two runs that are compared.
     pub pair: Option<PairModel>,
     /// The slide of a prepared what-if, which covers the page.
     pub slide: Option<PreparedSlide>,
-    /// True if the user has ended a comparison by acting in one of its runs, while their own session waits
-    /// off the stage.
+    /// True if the user's own session waits off the stage without a comparison: they watch a test, or have
+    /// ended a comparison by acting in one of its runs.
     pub is_away: bool,
     /// True if the user's actions on the stage are not saved, because the session that waits is saved
     /// instead.

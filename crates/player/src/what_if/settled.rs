@@ -52,6 +52,19 @@ impl SettledRun {
         }
     }
 
+    /// Takes a world as it is, to measure what happens after it.
+    pub(super) fn unsettled(source: &RunSource, world: &World) -> Self {
+        Self {
+            source: source.clone(),
+            stops: Vec::new(),
+            results: world.results(),
+            world: world.clone(),
+            lost_majorities: BTreeSet::new(),
+            has_reached_limit: false,
+            running_program: None,
+        }
+    }
+
     /// Returns the messages that clients have published, newest first. A long run forgets old ones that no
     /// stream has.
     pub(super) fn messages(&self) -> impl Iterator<Item = &TrackedMessage> {

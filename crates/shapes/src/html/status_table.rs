@@ -7,21 +7,23 @@ use crate::shape::Shape;
 
 /// Draws a table with its answers.
 pub fn status_table(view: &StatusTableView, lang: Option<&str>) -> Shape {
+    let lang = lang.filter(|_| !view.is_derived);
     let heading = |scope, text: &String| Shape::new("th").attr("scope", scope).text(text);
     let columns = Shape::new("tr")
-        .child(heading("col", &view.table.title))
-        .children(view.table.columns.iter().map(|name| heading("col", name)));
-    let rows = view.table.rows.iter().zip(&view.rows).map(|(row, answers)| {
+        .child(heading("col", &view.title))
+        .children(view.columns.iter().map(|name| heading("col", name)));
+    let rows = view.labels.iter().zip(&view.rows).map(|(label, answers)| {
         Shape::new("tr")
-            .child(heading("row", &row.label).optional_attr("lang", lang))
+            .child(heading("row", label).optional_attr("lang", lang))
             .children(answers.iter().map(|it| Shape::new("td").child(answer(*it))))
     });
     let table = Shape::new("table")
-        .attr("aria-label", view.table.title.clone())
+        .attr("aria-label", view.title.clone())
         .child(Shape::new("thead").optional_attr("lang", lang).child(columns))
         .child(Shape::new("tbody").children(rows));
     let notes = view.notes().into_iter().map(|note| Shape::new("p").text(note));
-    element("div", "status-table").child(table).children(notes)
+    let class = if view.is_derived { "status-table derived" } else { "status-table" };
+    element("div", class).child(table).children(notes)
 }
 
 /// Draws a word, or a sign with that word as its name.

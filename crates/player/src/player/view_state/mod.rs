@@ -286,7 +286,7 @@ impl ViewState {
             playground: self.playground(playback),
             controls: self.controls(playback),
             flow_choices: self.flow_choices(playback),
-            status_table: self.status_table(playback),
+            status_table: self.table_beside_stage(playback),
             chart: self.chart(timeline, is_playing),
             sliders: self.sliders(timeline, &stage),
             playback: bar,

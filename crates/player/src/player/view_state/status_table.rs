@@ -1,22 +1,31 @@
-//! The status table of a playground or a lesson. It shows the same moment as the stage, but its cells are
-//! answered again only if something has changed that they depend on.
+//! The status table of a playground or a lesson, or else the one that is derived for the streams on the
+//! stage. It shows the same moment as the stage, but its cells are answered again only if something has
+//! changed that they depend on.
 
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::BranchId;
+use windtunnel_engine::world::{StreamName, World};
 use windtunnel_lesson::ItemId;
 use windtunnel_lesson::status_table::StatusTable;
+use windtunnel_query::Entity;
+use windtunnel_query::focus::flows::flows;
+use windtunnel_query::focus::shown::Shown;
 use windtunnel_query::outages::availability;
-use windtunnel_query::outages::availability::StatusTableView;
+use windtunnel_query::outages::availability::{StatusTableView, derived};
 
 use super::ViewState;
 use super::cache::{Cached, WorldKey};
 use crate::player::playback::Playback;
 
+/// The playgrounds whose column has room for a derived table.
+const BUILDING: [&str; 3] =
+    ["playgrounds/empty.md", "playgrounds/empty-regions.md", "playgrounds/super-cluster.md"];
+
 #[derive(Debug, Default)]
 pub(super) struct StatusTableCache {
     digest: Cached<DigestKey, u64>,
-    view: Cached<TableKey, Arc<StatusTableView>>,
+    view: Cached<TableKey, Option<Arc<StatusTableView>>>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -28,25 +37,62 @@ struct DigestKey {
 
 #[derive(Debug, PartialEq)]
 struct TableKey {
-    table: Arc<StatusTable>,
+    /// The author's table; `None` to derive one.
+    table: Option<Arc<StatusTable>>,
+    /// The things to which the stage is limited, for a derived table.
+    shown: Vec<Entity>,
     branch: BranchId,
     digest: u64,
 }
 
 impl ViewState {
-    /// Returns the status table that is in view, with its answers.
-    pub(super) fn status_table(&mut self, playback: &Playback) -> Option<Arc<StatusTableView>> {
-        let table = Arc::clone(table_in_view(playback)?);
+    /// Returns the status table that stands beside the stage. A derived one does so only in those of our
+    /// playgrounds that are for building: the controls and the last call of a topic need all the room.
+    pub(super) fn table_beside_stage(
+        &mut self,
+        playback: &Playback,
+    ) -> Option<Arc<StatusTableView>> {
+        let has_room = playback.playground().is_some_and(|it| {
+            !it.is_third_party && !self.hints.is_figure && BUILDING.contains(&&*it.file)
+        });
+        if !has_room && table_in_view(playback).is_none() {
+            return None;
+        }
+        self.status_table(playback)
+    }
+
+    /// Returns the author's status table, or else the derived one, with its answers.
+    pub(in crate::player) fn status_table(
+        &mut self,
+        playback: &Playback,
+    ) -> Option<Arc<StatusTableView>> {
+        let table = table_in_view(playback).cloned();
+        let shown = if table.is_some() { Vec::new() } else { self.shown(playback) };
         let timeline = &playback.timeline;
         let key = DigestKey { world: self.world_key(timeline), inputs: timeline.inputs().len() };
         let cache = &mut self.status_table;
         let digest =
             cache.digest.get(key, timeline.world(), |_, world| availability::state_digest(world));
-        let key = TableKey { table, branch: timeline.branch(), digest };
-        Some(cache.view.get(key, timeline.world(), |key, world| {
-            Arc::new(availability::evaluate(world, &key.table))
-        }))
+        let key = TableKey { table, shown, branch: timeline.branch(), digest };
+        cache.view.get(key, timeline.world(), |key, world| match &key.table {
+            Some(table) => Some(Arc::new(availability::evaluate(world, table))),
+            None => derived::table(world, &shown_streams(world, &key.shown)).map(Arc::new),
+        })
     }
+}
+
+/// Returns the streams on a stage that is limited to some things: the roots of flows, and then the copies.
+fn shown_streams(world: &World, shown: &[Entity]) -> Vec<StreamName> {
+    let shown = Shown::new(world, shown);
+    let flows = flows(world);
+    let roots = flows.iter().map(|flow| &flow.root);
+    let mut streams: Vec<StreamName> = Vec::new();
+    for stream in roots.chain(flows.iter().flat_map(|flow| &flow.streams)) {
+        if !shown.hides_stream(stream.cluster, &stream.name) && !streams.contains(stream) {
+            streams.push(stream.clone());
+        }
+    }
+    streams
 }
 
 /// Returns the table of the playground, or the last one that the reader of the lesson has reached.

@@ -62,6 +62,15 @@ pub struct ScoreCell {
     pub is_damage: bool,
 }
 
+/// Damage that a run has suffered since an earlier moment.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewDamage {
+    /// The name of the measure: "Stored twice".
+    pub label: &'static str,
+    /// The number by which it has grown for each stream or app. The name is missing where it is clear.
+    pub parts: Vec<(Option<String>, u64)>,
+}
+
 impl Scoreboard {
     /// Compares the original run with the changed one.
     pub(super) fn new(runs: [&SettledRun; 2]) -> Self {
@@ -99,6 +108,27 @@ pub(super) fn last_damage(run: &SettledRun, other: &SettledRun) -> Option<Histor
     rows_of(Group::Damage)
         .filter(|row| suffers(run, row) && !suffers(other, row))
         .find_map(|row| (row.last_grew)(run))
+}
+
+/// Returns each kind of damage that has grown from one moment of a run to a later one.
+pub(super) fn new_damage(before: &SettledRun, after: &SettledRun) -> Vec<NewDamage> {
+    let names = Names::new([&before.world, &after.world]);
+    let mut all = Vec::new();
+    for row in rows_of(Group::Damage) {
+        let earlier = (row.read)(before);
+        let mut parts = Vec::new();
+        for (subject, value) in (row.read)(after) {
+            let grown =
+                value.count().saturating_sub(earlier.get(&subject).map_or(0, RowValue::count));
+            if grown > 0 {
+                parts.push((names.name(&subject), grown));
+            }
+        }
+        if !parts.is_empty() {
+            all.push(NewDamage { label: row.label, parts });
+        }
+    }
+    all
 }
 
 fn rows_of(group: Group) -> impl Iterator<Item = &'static Row> {

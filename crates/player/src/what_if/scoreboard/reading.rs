@@ -82,6 +82,14 @@ impl RowValue {
         matches!(self, Self::Flag(false) | Self::Count(0) | Self::AtLeast(0) | Self::Missing)
     }
 
+    /// Returns its number, or zero if it is no count.
+    pub(super) const fn count(&self) -> u64 {
+        match self {
+            Self::Count(count) | Self::AtLeast(count) => *count,
+            _ => 0,
+        }
+    }
+
     /// Returns whether someone could tell it from another value.
     pub(super) fn differs_from(&self, other: &Self) -> bool {
         match (self, other) {

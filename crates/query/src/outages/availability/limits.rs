@@ -5,7 +5,8 @@ use windtunnel_engine::jetstream::consumer::{Consumer, DeliveryKind, Hold};
 use windtunnel_engine::jetstream::stream::{Arrival, Leader, PublishDecision};
 use windtunnel_engine::kernel::{Rng, Time};
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::world::{StreamView, World};
+use windtunnel_engine::nats::api::ApiError;
+use windtunnel_engine::world::{Replica, StreamView, World};
 use windtunnel_lesson::status_table::RequestKind;
 
 use super::table::Availability;
@@ -29,17 +30,7 @@ pub(super) fn admission(
 /// A cell names no payload, so this tries an empty one, and that of the stream's latest message.
 fn publish(stream: &StreamView<'_>, subject: &str, now: Time) -> Option<Availability> {
     let replica = stream.best()?;
-    let arrival =
-        Arrival { now, replicated: replica.raft.is_some(), domain: None, wanted: &|_| true };
-    let rejects = |message: Message| {
-        let decision = replica.stream.check_publish(
-            &mut Leader::default(),
-            &message,
-            arrival,
-            &mut Rng::new(0),
-        );
-        matches!(decision, PublishDecision::Refused { .. })
-    };
+    let rejects = |message| refusal(replica, &message, now).is_some();
     if rejects(Message::new(subject, "")) {
         return Some(Availability::Fails);
     }
@@ -49,6 +40,17 @@ fn publish(stream: &StreamView<'_>, subject: &str, now: Time) -> Option<Availabi
         return Some(Availability::Unstable);
     }
     Some(Availability::Works)
+}
+
+/// Returns the error with which a replica would reject a message, if it would.
+pub(super) fn refusal(replica: &Replica<'_>, message: &Message, now: Time) -> Option<ApiError> {
+    let arrival =
+        Arrival { now, replicated: replica.raft.is_some(), domain: None, wanted: &|_| true };
+    let leader = &mut Leader::default();
+    match replica.stream.check_publish(leader, message, arrival, &mut Rng::new(0)) {
+        PublishDecision::Refused { error, .. } => Some(error),
+        _ => None,
+    }
 }
 
 /// Returns whether a consumer would deliver to a pull request.

@@ -3,32 +3,70 @@
 //! [`World::obstacle`] finds the faults in a request's way. It is made to explain a failure, so it does not
 //! say whether the servers have recovered from an earlier fault, or can do without a leader. `path` and
 //! `receiver` add that, `limits` asks the receiver, and `stale` finds the copies that have fallen behind.
+//!
+//! For a world without a table, [`derived`] makes one from the requests in [`probes`], and from `feed`.
 
+pub mod derived;
+mod feed;
 mod limits;
 mod network;
 mod path;
+pub mod probes;
 mod receiver;
 mod stale;
 mod table;
 
-use std::sync::Arc;
-
+use windtunnel_diagnosis::cause::refusal;
+use windtunnel_diagnosis::diagnose_obstacle;
 use windtunnel_engine::kernel::{Digest, ProcState};
+use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::Discard;
 use windtunnel_engine::world::{Group, Obstacle, Outage, SourcingView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell, StatusRow, StatusTable};
 
+pub use feed::feed;
 use path::Path;
 use receiver::Receiver;
-pub use table::{Availability, StatusTableView};
+pub use table::{Answer, Availability, StatusTableView};
 
 /// Answers all cells of a table.
-pub fn evaluate(world: &World, table: &Arc<StatusTable>) -> StatusTableView {
+pub fn evaluate(world: &World, table: &StatusTable) -> StatusTableView {
     let sourcings = world.sourcings();
     let cell =
         |cell: &StatusCell| availability(world, &sourcings, cell).unwrap_or(Availability::Fails);
     let row = |row: &StatusRow| row.cells.iter().map(cell).collect();
-    StatusTableView { table: Arc::clone(table), rows: table.rows.iter().map(row).collect() }
+    StatusTableView {
+        title: table.title.clone(),
+        columns: table.columns.clone(),
+        labels: table.rows.iter().map(|row| row.label.clone()).collect(),
+        rows: table.rows.iter().map(row).collect(),
+        ..StatusTableView::default()
+    }
+}
+
+/// Answers one cell, with the reason if it does not work. `sourcings` are all those of the world.
+pub fn answer(world: &World, sourcings: &[SourcingView<'_>], cell: &StatusCell) -> Answer {
+    let state = availability(world, sourcings, cell).unwrap_or(Availability::Fails);
+    Answer { state, why: if state > Availability::Stale { why(world, cell) } else { None } }
+}
+
+/// Returns what *Why* would say about the request of a cell, if it failed now.
+fn why(world: &World, cell: &StatusCell) -> Option<String> {
+    let app = world.process(&cell.app)?;
+    let region = world.cluster_of(app)?;
+    let obstacle = if world.server(app).is_some() && !world.is_up(app) {
+        Some(Obstacle::Outage(Outage::RegionDown { region, affected: None }))
+    } else {
+        world.obstacle(app, &cell.subject)
+    };
+    if let Some(obstacle) = obstacle {
+        return Some(diagnose_obstacle(world, region, obstacle)?.plain_text());
+    }
+    let RequestKind::Publish(subject) = &cell.kind else { return None };
+    let stream = Receiver::find(world, app, cell)?.stream;
+    let error = limits::refusal(stream.best()?, &Message::new(subject.as_str(), ""), world.now())?;
+    let reason = refusal::reason(&error).replace('`', "");
+    Some(format!("{} rejects a new message: {reason}.", stream.name))
 }
 
 /// Returns a digest of the state that [`evaluate`] reads. It is much cheaper than that, and most events leave
@@ -47,7 +85,14 @@ pub fn state_digest(world: &World) -> u64 {
         digest.word(world.is_up(app).into());
         digest.word(world.connected_to(app).map_or(u64::MAX, |server| server.0.into()));
     }
+    // A leaf link that is added or removed changes the answers before any connection does.
+    digest.word(world.topology().links.len() as u64);
     let has_contact = stale::all_have_contact(world);
+    if !has_contact {
+        for copy in world.sourcings() {
+            digest.word((copy.origin_server.is_some() && !copy.is_silent(world)).into());
+        }
+    }
     for (_, state, server) in world.servers() {
         digest.word(state as u64);
         digest.word(server.router().interest_version());
@@ -74,6 +119,7 @@ pub fn state_digest(world: &World) -> u64 {
             }
             for copy in hosted.sourcings.iter() {
                 digest.word(stale::hears_origin(world, &copy.sourcing).into());
+                digest.word(copy.sourcing.error().is_some().into());
             }
         }
     }

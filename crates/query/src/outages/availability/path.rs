@@ -39,6 +39,7 @@ impl<'a> Path<'a> {
     /// Returns whether the request reaches its receiver, and the reply comes back.
     pub(super) fn availability(&self) -> Availability {
         let state = match self.world.connected_to(self.app) {
+            _ if self.world.server(self.app).is_some() => self.onward(self.app, 0),
             Some(server) if connection(self.world, self.app, server) == Availability::Works => {
                 self.onward(server, 0)
             }

@@ -1,0 +1,299 @@
+//! Plays the test on clones of a world. In each round, one a second, it checks every service.
+
+use std::collections::BTreeMap;
+
+use windtunnel_engine::client::user_program::ProgramInput;
+use windtunnel_engine::client::{self, API_TIMEOUT, OpId};
+use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, ProcId, Span, Time, Work};
+use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::{ClientSpec, EventKind, Input, Note, Role, World};
+use windtunnel_lesson::{Budget, Driver, Observer};
+use windtunnel_query::outages::availability::Availability;
+
+use super::services::{self, Check, Service};
+
+/// The time between two rounds.
+pub(super) const ROUND: Span = Span::secs(1);
+/// The number of the last round before the fault. The first has the number 1.
+pub(super) const FAULT_ROUND: u64 = 3;
+/// The number of rounds for which a fault lasts.
+pub(super) const FAULT_ROUNDS: u64 = 30;
+/// The number of the last round before the repair.
+pub(super) const REPAIR_ROUND: u64 = FAULT_ROUND + FAULT_ROUNDS;
+/// The most rounds for which a recovery is awaited: see [`Input::HealAll`].
+pub(super) const MAX_RECOVERY_ROUNDS: u64 = 90;
+/// The least rounds after the repair, which can disturb what the fault has not.
+const MIN_RECOVERY_ROUNDS: u64 = 5;
+/// The longest time from a round to the fault.
+const MAX_FAULT_DELAY: Span = Span::millis(500);
+
+/// A clone of the user's world, with the inputs that the test has given it.
+#[derive(Debug, Clone)]
+pub(super) struct Subject {
+    pub(super) world: World,
+    pub(super) log: Log,
+}
+
+/// What a test observes.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Log {
+    pub(super) inputs: Vec<LoggedInput<Input>>,
+    /// The calls that have not ended.
+    open: BTreeMap<(ProcId, OpId), Attempt>,
+    /// A tally for each service.
+    pub(super) tallies: Vec<Tally>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Attempt {
+    service: usize,
+    round: u64,
+    deadline: Time,
+}
+
+/// The results of one service.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Tally {
+    /// The number of rounds in which it has failed.
+    pub(super) failures: u64,
+    /// The last such round, or 0.
+    pub(super) last_failure: u64,
+    last_success: u64,
+    /// The reason, in the first round after the fault that has one.
+    pub(super) why: Option<String>,
+    /// The reason at the moment of the fault, if a call was under way then.
+    pub(super) why_interrupted: Option<String>,
+    /// True if it had not recovered when the test stopped waiting.
+    pub(super) is_given_up: bool,
+}
+
+impl Tally {
+    fn count(&mut self, round: u64, is_success: bool) {
+        if is_success {
+            self.last_success = self.last_success.max(round);
+        } else {
+            self.failures += 1;
+            self.last_failure = self.last_failure.max(round);
+        }
+    }
+
+    const fn is_failing(&self) -> bool {
+        self.last_failure > self.last_success
+    }
+
+    const fn has_recovered(&self) -> bool {
+        !self.is_failing() && self.last_success > REPAIR_ROUND
+    }
+}
+
+impl Observer for Log {
+    fn observe(&mut self, world: &World, input: Option<LoggedInput<Input>>) {
+        self.inputs.extend(input);
+        for event in world.latest_events().map(|at| at.event()) {
+            if let EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) =
+                &event.kind
+                && let Some(attempt) = self.open.remove(&(event.place, *op))
+            {
+                let is_success = event.at <= attempt.deadline && services::is_success(outcome);
+                self.tallies[attempt.service].count(attempt.round, is_success);
+            }
+        }
+    }
+}
+
+impl Log {
+    /// Counts the calls as failed whose time is over. One that waits for a connection never times out.
+    fn expire(&mut self, now: Time) {
+        for (_, attempt) in self.open.extract_if(.., |_, attempt| attempt.deadline <= now) {
+            self.tallies[attempt.service].count(attempt.round, false);
+        }
+    }
+}
+
+/// A subject with the driver that plays it. Each error says which limit the test has exceeded.
+pub(super) struct Test<'a> {
+    pub(super) subject: Subject,
+    driver: Driver,
+    meter: &'a Meter,
+}
+
+impl<'a> Test<'a> {
+    pub(super) fn new(subject: Subject, meter: &'a Meter) -> Self {
+        let unlimited = Work { events: u64::MAX, bytes: u64::MAX };
+        Self { subject, driver: Driver::new(Budget::until_meter(unlimited)), meter }
+    }
+
+    /// Ends the programs, heals the faults, adds a client to each region, and waits until everything works.
+    /// Returns the services, each with whether it does.
+    pub(super) async fn prepare(&mut self) -> Result<Vec<(Service, bool)>, String> {
+        let start = self.subject.world.clone();
+        for (process, ..) in start.programs() {
+            let does = ProgramInput::End { why: "The test of the design has ended it.".into() };
+            let input = Input::Program { client: start.name(process).to_owned(), does };
+            if self.subject.world.check(&input).is_ok() {
+                self.apply(input)?;
+            }
+        }
+        if !start.faults().is_empty() {
+            self.apply(Input::HealAll)?;
+        }
+        let mut testers = Vec::new();
+        for region in &start.topology().clusters {
+            testers.push(self.add_tester(&region.name)?);
+        }
+        let mut found = Vec::new();
+        for _ in 0..MAX_RECOVERY_ROUNDS {
+            self.run_until(self.subject.world.now() + ROUND).await?;
+            let world = &self.subject.world;
+            let sourcings = world.sourcings();
+            found.clear();
+            for service in services::list(world, &testers) {
+                self.meter.pause().await;
+                let works = service.check.look(world, &sourcings).state < Availability::Reconnect;
+                found.push((service, works));
+            }
+            if found.iter().all(|(_, works)| *works) {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    fn add_tester(&mut self, region: &str) -> Result<String, String> {
+        let world = &self.subject.world;
+        let add = |name: &String| Input::AddClient(ClientSpec::new(name, region, Role::Console));
+        let numbered = (1..=world.sim().slots().len()).map(|n| format!("test-{n}"));
+        let mut names = std::iter::once(format!("test-{region}")).chain(numbered);
+        let Some(name) = names.find(|name| world.check(&add(name)).is_ok()) else {
+            return Err(format!("there is no room for another app in {region}"));
+        };
+        self.apply(add(&name))?;
+        Ok(name)
+    }
+
+    /// Plays the rounds, with a fault and its repair between them. Returns the number of messages that only
+    /// unreachable servers had just before the repair.
+    pub(super) async fn play(
+        &mut self,
+        services: &[Service],
+        fault: Option<&Input>,
+    ) -> Result<u64, String> {
+        self.subject.log.tallies = vec![Tally::default(); services.len()];
+        let last_round = REPAIR_ROUND + if fault.is_some() { MAX_RECOVERY_ROUNDS } else { 0 };
+        let mut unreachable = 0;
+        let mut fault_delay = Span::ZERO;
+        for round in 1..=last_round {
+            let began = self.subject.world.now();
+            self.check_all(services, round).await?;
+            match fault {
+                Some(fault) if round == FAULT_ROUND => {
+                    self.strike(services, fault).await?;
+                    fault_delay = self.subject.world.now().since(began);
+                }
+                Some(_) if round == REPAIR_ROUND => {
+                    self.run_until(began + fault_delay).await?;
+                    unreachable = self.subject.world.results().count(Count::Unreachable);
+                    self.apply(Input::HealAll)?;
+                }
+                _ => {}
+            }
+            self.run_until(began + ROUND).await?;
+            if round >= REPAIR_ROUND + MIN_RECOVERY_ROUNDS
+                && self.subject.log.tallies.iter().all(Tally::has_recovered)
+            {
+                self.finish_calls().await?;
+                return Ok(unreachable);
+            }
+        }
+        self.finish_calls().await?;
+        let Subject { world, log } = &mut self.subject;
+        let sourcings = world.sourcings();
+        for (service, tally) in services.iter().zip(&mut log.tallies) {
+            if tally.is_failing() {
+                tally.is_given_up = true;
+                // The fault is repaired, so it is no longer the reason.
+                tally.why = service.check.look(world, &sourcings).reason();
+                tally.why_interrupted = None;
+            }
+        }
+        Ok(unreachable)
+    }
+
+    /// Injects a fault at the worst moment of a round: its local writes are acknowledged, and their copies
+    /// are still under way.
+    async fn strike(&mut self, services: &[Service], fault: &Input) -> Result<(), String> {
+        let latest = self.subject.world.now() + MAX_FAULT_DELAY;
+        let is_local =
+            |it: &Attempt| matches!(services[it.service].check, Check::Call { is_local: true, .. });
+        while self.subject.world.now() < latest && self.subject.log.open.values().any(is_local) {
+            self.run_until(self.subject.world.now() + Span::millis(1)).await?;
+        }
+        self.apply(fault.clone())?;
+        let Subject { world, log } = &mut self.subject;
+        let sourcings = world.sourcings();
+        for &Attempt { service, .. } in log.open.values() {
+            self.meter.pause().await;
+            let answer = services[service].check.look(world, &sourcings);
+            log.tallies[service].why_interrupted = answer.reason();
+        }
+        Ok(())
+    }
+
+    async fn check_all(&mut self, services: &[Service], round: u64) -> Result<(), String> {
+        // The calls of a round must not change what it finds.
+        let world = self.subject.world.clone();
+        let sourcings = world.sourcings();
+        for (index, Service { check, .. }) in services.iter().enumerate() {
+            self.meter.pause().await;
+            let tally = &mut self.subject.log.tallies[index];
+            let Check::Call { cell, .. } = check else {
+                let answer = check.look(&world, &sourcings);
+                tally.count(round, answer.state == Availability::Works);
+                tally.why = tally.why.take().or_else(|| answer.reason());
+                continue;
+            };
+            // The failure of a call may be known only when its cause is over.
+            if tally.why.is_none() && (round == FAULT_ROUND + 1 || tally.is_failing()) {
+                tally.why = check.look(&world, &sourcings).reason();
+            }
+            // A client without a connection would keep its calls, and make them all when it has one again.
+            let app = world.process(&cell.app).filter(|app| world.connected_to(*app).is_some());
+            let Some((app, client)) = app.and_then(|it| Some((it, self.subject.world.client(it)?)))
+            else {
+                tally.count(round, false);
+                continue;
+            };
+            let attempt = Attempt { service: index, round, deadline: world.now() + API_TIMEOUT };
+            self.subject.log.open.insert((app, client.next_op()), attempt);
+            self.apply(Input::Call {
+                client: cell.app.clone(),
+                call: services::call(cell, round),
+            })?;
+        }
+        Ok(())
+    }
+
+    async fn finish_calls(&mut self) -> Result<(), String> {
+        while !self.subject.log.open.is_empty() {
+            self.run_until(self.subject.world.now() + ROUND).await?;
+        }
+        Ok(())
+    }
+
+    fn apply(&mut self, input: Input) -> Result<(), String> {
+        self.driver.apply(input, &mut self.subject.world, &mut self.subject.log)
+    }
+
+    async fn run_until(&mut self, end: Time) -> Result<(), String> {
+        let Subject { world, log } = &mut self.subject;
+        while self.driver.step(end, world, log)? {
+            self.meter.pause().await;
+            if world.memory() > World::MAX_MEMORY {
+                return Err("its messages exceed the memory limit for a run".to_owned());
+            }
+        }
+        world.idle_until(end);
+        log.expire(end);
+        Ok(())
+    }
+}

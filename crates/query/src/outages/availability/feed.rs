@@ -1,0 +1,65 @@
+//! Whether a mirror or a stream with sources would get a new message of its origins now.
+
+use windtunnel_diagnosis::cause::sourcing::SourcingCause;
+use windtunnel_diagnosis::{Cause, diagnose_source, diagnose_stream};
+use windtunnel_engine::nats::api::StreamSource;
+use windtunnel_engine::world::{Obstacle, Outage, SourcingView, StreamView, World};
+
+use super::table::{Answer, Availability};
+
+/// Returns the worst answer among some origins of a copy. `sourcings` are all those of the world.
+pub fn feed<'a>(
+    world: &World,
+    sourcings: &[SourcingView<'_>],
+    copy: &StreamView<'_>,
+    origins: impl IntoIterator<Item = &'a StreamSource>,
+) -> Answer {
+    if let Some(outage) = world.stream_outage(copy) {
+        return Answer::new(during(&outage), diagnose_stream(world, copy));
+    }
+    let answers = origins.into_iter().map(|source| from_origin(world, sourcings, copy, source));
+    answers.max_by_key(|it| it.state).unwrap_or_else(|| Availability::Works.into())
+}
+
+fn from_origin(
+    world: &World,
+    sourcings: &[SourcingView<'_>],
+    copy: &StreamView<'_>,
+    source: &StreamSource,
+) -> Answer {
+    let why = || diagnose_source(world, copy, source);
+    let (Some(leader), Some(cluster)) = (copy.leader(), world.origin_cluster(copy.cluster, source))
+    else {
+        return Answer::new(Availability::Fails, why());
+    };
+    match world.reach(leader, cluster, &source.name) {
+        Ok(_) => {}
+        Err(Obstacle::Outage(outage)) => return Answer::new(during(&outage), why()),
+        Err(_) => return Answer::new(Availability::Fails, why()),
+    }
+    let is_fed = sourcings.iter().any(|it| {
+        (it.server, it.stream, it.sourcing.source()) == (leader, copy.name, source)
+            && it.origin_server.is_some()
+            && !it.is_silent(world)
+    });
+    if is_fed {
+        return Availability::Works.into();
+    }
+    let why = why();
+    match why.as_ref().map(|it| &it.cause) {
+        Some(Cause::Sourcing(
+            SourcingCause::MirrorsItself { .. }
+            | SourcingCause::NoConsumer { .. }
+            | SourcingCause::Refused { .. },
+        )) => Answer::new(Availability::Fails, why),
+        _ => Availability::Reconnect.into(),
+    }
+}
+
+const fn during(outage: &Outage) -> Availability {
+    match outage {
+        Outage::Electing { .. } | Outage::LeaderPaused { .. } => Availability::Election,
+        Outage::NotConnected { .. } => Availability::Reconnect,
+        _ => Availability::Fails,
+    }
+}
