@@ -23,10 +23,10 @@ test("two regions fold, and their mirror, link and traffic are reached by keyboa
   await rest(page);
 
   await test.step("the arrow of a mirror is selected, and its origin leads there too", async () => {
-    await select(page, ".flow__hit", "ORDERS → ORDERS");
-    await expect(page.locator(".flow.selected")).toHaveCount(1);
+    await select(page, ".feed__hit", "ORDERS → ORDERS");
+    await expect(page.locator(".feed.selected")).toHaveCount(1);
     await select(page, '.stream-row [aria-label^="stream ORDERS,"]', "ORDERS");
-    await expect(page.locator(".flow.selected")).toHaveCount(0);
+    await expect(page.locator(".feed.selected")).toHaveCount(0);
     await button(inspector(page), "eu-west ORDERS").click();
     await expect(await tab(page, "Status")).toHaveText(/Removals are not copied/, AS_SHOWN);
   });

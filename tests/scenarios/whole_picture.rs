@@ -55,9 +55,9 @@ fn settle(clusters: &mut Cluster) {
 
 /// Checks that every mirror equals its origin, and that the hub has each message of the regions exactly once.
 fn assert_copied_exactly_once(world: &World) {
-    for flow in world.sourcings() {
-        assert_eq!(flow.behind, 0, "{} of cluster {}", flow.stream, flow.cluster);
-        assert!(flow.consumer().is_some(), "{} follows nobody", flow.stream);
+    for feed in world.sourcings() {
+        assert_eq!(feed.behind, 0, "{} of cluster {}", feed.stream, feed.cluster);
+        assert!(feed.consumer().is_some(), "{} follows nobody", feed.stream);
     }
     let orders: Vec<_> = (0..3).map(|n| messages(world, ClusterId(n), "ORDERS")).collect();
     assert!(orders.iter().all(|orders| orders.len() > 10), "there was load");
@@ -147,7 +147,7 @@ fn the_setup_creates_every_stream_without_a_failed_call() {
 fn mirrors_follow_and_analytics_counts_every_order_once() {
     let mut clusters = begin();
     clusters.run_for(Span::secs(40));
-    let behind: u64 = clusters.world.sourcings().iter().map(|flow| flow.behind).sum();
+    let behind: u64 = clusters.world.sourcings().iter().map(|feed| feed.behind).sum();
     assert!(behind < 12, "they keep up under load: {behind}");
     settle(&mut clusters);
     let world = &clusters.world;

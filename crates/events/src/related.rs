@@ -6,7 +6,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId};
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_query::Entity;
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::events::causes::root;
 use windtunnel_query::names::Names;
 
@@ -59,13 +59,13 @@ impl Related {
                     self.processes.extend(consumer.replicas.iter().map(|r| r.server));
                 }
             }
-            Entity::Flow { .. } => {
-                let Some(flow) = Flow::find(names.world(), thing) else { return };
-                self.streams.insert((flow.cluster, Arc::clone(flow.stream)));
-                if let Some(cluster) = flow.origin_cluster {
-                    self.streams.insert((cluster, flow.source.name.as_str().into()));
+            Entity::Feed { .. } => {
+                let Some(feed) = Feed::find(names.world(), thing) else { return };
+                self.streams.insert((feed.cluster, Arc::clone(feed.stream)));
+                if let Some(cluster) = feed.origin_cluster {
+                    self.streams.insert((cluster, feed.source.name.as_str().into()));
                 }
-                let view = flow.view.as_ref();
+                let view = feed.view.as_ref();
                 self.processes.extend(view.map(|view| view.server));
                 self.processes.extend(view.and_then(|view| view.origin_server));
             }

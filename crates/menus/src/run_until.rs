@@ -102,7 +102,7 @@ fn target(world: &World, selection: Option<&Entity>) -> Target {
         Some(
             Entity::Stream { cluster: at, name: stream }
             | Entity::Message { cluster: at, stream, .. }
-            | Entity::Flow { cluster: at, stream, .. },
+            | Entity::Feed { cluster: at, stream, .. },
         ) => {
             let is_copy = world.stream(*at, stream).is_some_and(|it| it.origins().next().is_some());
             let has_consumers =

@@ -66,7 +66,7 @@ pub enum Sign {
     /// The crack in a message: a server cannot read it.
     Damaged,
     /// The arrow from stream to stream.
-    Flow,
+    Feed,
     /// A message with a corner cut off: its origin has removed it.
     Retained,
     /// A dashed outline: a message that is only in a log.
@@ -114,7 +114,7 @@ impl Sign {
             Self::Waiting => ("waiting", "the consumer has yet to deliver this message"),
             Self::Missed => ("missed", "removed before the consumer delivered it"),
             Self::Cut => ("cut link", ""),
-            Self::Flow => ("mirror or source", "copies messages to another stream"),
+            Self::Feed => ("mirror or source", "copies messages to another stream"),
             Self::Damaged => ("damaged", "a server cannot read this message from its disk"),
             Self::Retained => ("kept", "already removed from its origin"),
             Self::Appended => ("in a log", "not in the stream yet"),
@@ -175,7 +175,7 @@ impl Sign {
             Self::Missed => has_token_mark(MarkState::Missed),
             Self::Next => lanes().any(|lane| lane.next.is_some() || lane.pointer.is_some()),
             Self::Cut => stage.links.iter().any(|link| link.state == LinkState::Cut),
-            Self::Flow => !stage.flows.is_empty(),
+            Self::Feed => !stage.feeds.is_empty(),
             Self::Solid => all_cells().any(|cell| cell.is_lit),
             Self::Damaged => has_cell(CellKind::Damaged),
             Self::Retained => has_cell(CellKind::Retained),

@@ -8,7 +8,7 @@ use windtunnel_lesson::DrawOptions;
 use windtunnel_query::Entity;
 
 use super::app::AppPill;
-use super::flow::{AppArrow, FlowLine};
+use super::feed::{AppArrow, FeedLine};
 use super::fold::{AppCount, FoldButton, HarmBadge, Health};
 use super::geometry::{Label, Pill, Point, Rect};
 use super::legend::Legend;
@@ -34,7 +34,7 @@ pub struct Stage {
     /// Links.
     pub links: Vec<LinkLine>,
     /// Mirrors and sources, as lines between streams.
-    pub flows: Vec<FlowLine>,
+    pub feeds: Vec<FeedLine>,
     /// The ways of copies between the streams that are shown.
     pub copy_paths: Vec<super::CopyPath>,
     /// The arrows between the apps and the streams of folded regions.
@@ -115,7 +115,7 @@ impl Stage {
                 let card = self.apps.iter().find(|app| app.process == *process).map(|app| app.rect);
                 card.or_else(|| Some(counts.find(|count| count.apps.contains(process))?.pill.rect))
             }
-            Entity::Stream { .. } | Entity::Flow { .. } => row_bounds(),
+            Entity::Stream { .. } | Entity::Feed { .. } => row_bounds(),
             Entity::Message { .. } => {
                 let cell = row()?.all_cells().find(|cell| cell.entity == *entity);
                 cell.map(|cell| cell.rect).or_else(row_bounds)

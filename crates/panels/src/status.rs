@@ -18,7 +18,7 @@ use windtunnel_engine::world::{
 use windtunnel_model::StatusLine;
 use windtunnel_query::Entity;
 use windtunnel_query::apps::awaited_ack::AwaitedAck;
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::format::time_left;
 use windtunnel_query::names::{Names, with_region};
 use windtunnel_query::stores::bucket::Watcher;
@@ -55,8 +55,8 @@ pub fn status_lines(
             })
         }
         Entity::App(app) => Some(app_lines(names, *app)),
-        Entity::Flow { .. } => Flow::find(world, entity)
-            .and_then(|flow| origin_line(names, &flow))
+        Entity::Feed { .. } => Feed::find(world, entity)
+            .and_then(|feed| origin_line(names, &feed))
             .map(|line| vec![line]),
         _ => None,
     };
@@ -112,8 +112,8 @@ fn reader_lines(
     let world = names.world();
     let mut consumers = world.consumers_of(view.cluster, view.name);
     consumers.retain(|it| it.serves().is_none());
-    let mut flows = Flow::all(world);
-    flows.retain(|flow| flow.has_origin(view));
+    let mut feeds = Feed::all(world);
+    feeds.retain(|feed| feed.has_origin(view));
     let mut lines = Vec::new();
     for consumer in consumers.iter().take(MAX_READERS) {
         let title = consumer_title(names, consumer);
@@ -123,16 +123,16 @@ fn reader_lines(
             lines.extend(line(title, StreamReader::Consumer(consumer)));
         }
     }
-    for flow in flows.iter().take(MAX_READERS) {
-        let Some(copy) = world.stream(flow.cluster, flow.stream) else { continue };
-        let name = with_region(names, flow.cluster, flow.stream);
+    for feed in feeds.iter().take(MAX_READERS) {
+        let Some(copy) = world.stream(feed.cluster, feed.stream) else { continue };
+        let name = with_region(names, feed.cluster, feed.stream);
         let text =
-            if flow.is_mirror() { format!("Mirror {name}") } else { format!("Sourced by {name}") };
-        let title = Title { text, entity: Some(flow.entity()) };
-        lines.extend(line(title, StreamReader::Copy { stream: &copy, source: flow.source }));
+            if feed.is_mirror() { format!("Mirror {name}") } else { format!("Sourced by {name}") };
+        let title = Title { text, entity: Some(feed.entity()) };
+        lines.extend(line(title, StreamReader::Copy { stream: &copy, source: feed.source }));
     }
     let left_out =
-        consumers.len().saturating_sub(MAX_READERS) + flows.len().saturating_sub(MAX_READERS);
+        consumers.len().saturating_sub(MAX_READERS) + feeds.len().saturating_sub(MAX_READERS);
     if left_out > 0 {
         lines.push(
             Title::plain("Other readers").neutral_line(format!("{left_out} more, not listed.")),
@@ -196,13 +196,13 @@ pub(crate) fn describe_message_id(
 }
 
 /// Returns the line that counts the messages of an origin for its mirror or source.
-fn origin_line(names: Names<'_>, flow: &Flow<'_>) -> Option<StatusLine> {
+fn origin_line(names: Names<'_>, feed: &Feed<'_>) -> Option<StatusLine> {
     let world = names.world();
-    let origin = world.stream(flow.origin_cluster?, &flow.source.name)?;
-    let copy = world.stream(flow.cluster, flow.stream)?;
+    let origin = world.stream(feed.origin_cluster?, &feed.source.name)?;
+    let copy = world.stream(feed.cluster, feed.stream)?;
     let mut title = stream_title(names, &origin);
     title.text.insert_str(0, "Origin ");
-    let reader = StreamReader::Copy { stream: &copy, source: flow.source };
+    let reader = StreamReader::Copy { stream: &copy, source: feed.source };
     Some(tally_line(title, &tally(world, &origin, reader)))
 }
 
@@ -213,9 +213,9 @@ fn stream_lines(names: Names<'_>, view: &StreamView<'_>) -> Vec<StatusLine> {
     if !storage.is_empty() {
         lines.push(Title::plain("Storage").neutral_line(storage));
     }
-    let flows = Flow::all(world);
-    let origins = flows.iter().filter(|flow| flow.has_destination(view)).take(MAX_READERS);
-    lines.extend(origins.filter_map(|flow| origin_line(names, flow)));
+    let feeds = Feed::all(world);
+    let origins = feeds.iter().filter(|feed| feed.has_destination(view)).take(MAX_READERS);
+    lines.extend(origins.filter_map(|feed| origin_line(names, feed)));
     lines.extend(reader_lines(names, view, |title, reader| {
         let tally = tally(world, view, reader);
         let mut line = if tally.is_ordinary {

@@ -17,7 +17,7 @@ pub fn diagnose_entity(world: &World, facts: &Facts, entity: &Entity) -> Option<
         Entity::Stream { cluster, name } => {
             return diagnosis::diagnose_stream(world, &world.stream(*cluster, name)?);
         }
-        Entity::Flow { cluster, stream, source } => {
+        Entity::Feed { cluster, stream, source } => {
             let view = world.stream(*cluster, stream)?;
             return diagnosis::diagnose_source(world, &view, view.origins().nth(*source)?);
         }

@@ -39,8 +39,8 @@ pub enum Entity {
         /// The consumer's name.
         name: Arc<str>,
     },
-    /// The flow of messages into a mirror or an aggregate from one of its origins.
-    Flow {
+    /// The feed of messages into a mirror or an aggregate from one of its origins.
+    Feed {
         /// The cluster of the receiving stream.
         cluster: ClusterId,
         /// The receiving stream's name.
@@ -76,7 +76,7 @@ impl Entity {
             Self::Stream { cluster, name: stream }
             | Self::Message { cluster, stream, .. }
             | Self::Consumer { cluster, stream, .. }
-            | Self::Flow { cluster, stream, .. } => Some((*cluster, stream)),
+            | Self::Feed { cluster, stream, .. } => Some((*cluster, stream)),
             _ => None,
         }
     }

@@ -17,7 +17,7 @@ impl Entity {
             Self::Consumer { cluster, stream, name } => {
                 format!("k:{cluster}:{}:{stream}{name}", stream.len())
             }
-            Self::Flow { cluster, stream, source } => format!("f:{cluster}:{source}:{stream}"),
+            Self::Feed { cluster, stream, source } => format!("f:{cluster}:{source}:{stream}"),
             Self::Link(a, b) => format!("l:{}:{}", a.0, b.0),
             Self::Event(event) => format!("e:{}", event.0),
         }
@@ -56,7 +56,7 @@ impl Entity {
                 let (source, stream) = rest.split_once(':')?;
                 let cluster = cluster.parse().ok()?;
                 let source = source.parse().ok()?;
-                Self::Flow { cluster, stream: stream.into(), source }
+                Self::Feed { cluster, stream: stream.into(), source }
             }
             "l" => {
                 let (a, b) = rest.split_once(':')?;
@@ -85,7 +85,7 @@ mod tests {
             Entity::Stream { cluster, name: stream() },
             Entity::Message { cluster, stream: stream(), seq: 7 },
             Entity::Consumer { cluster, stream: stream(), name: "ü:2".into() },
-            Entity::Flow { cluster, stream: stream(), source: 1 },
+            Entity::Feed { cluster, stream: stream(), source: 1 },
             Entity::link(ProcId(4), ProcId(1)),
             Entity::Event(EventId(9)),
         ] {

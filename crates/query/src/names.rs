@@ -187,7 +187,7 @@ impl<'a> Names<'a> {
         if let Entity::Stream { cluster, name: stream }
         | Entity::Message { cluster, stream, .. }
         | Entity::Consumer { cluster, stream, .. }
-        | Entity::Flow { cluster, stream, .. } = &mut entity
+        | Entity::Feed { cluster, stream, .. } = &mut entity
             && self.world.is_in_super_cluster(*cluster)
             && let Some(view) = self.world.stream(*cluster, stream)
         {

@@ -1,7 +1,7 @@
-//! The lines on the stage: links between processes, and flows between streams.
+//! The lines on the stage: links between processes, and feeds between streams.
 
-use windtunnel_model::{AppArrow, FlowLine, LinkLine, LinkLineKind, LinkState, Path, Point, px};
-use windtunnel_query::copies::flow::FlowState;
+use windtunnel_model::{AppArrow, FeedLine, LinkLine, LinkLineKind, LinkState, Path, Point, px};
+use windtunnel_query::copies::feed::FeedState;
 
 use super::shape::{Shape, classes};
 
@@ -58,24 +58,24 @@ pub(crate) fn link_label(link: &LinkLine) -> Option<Shape> {
     Some(pill.key(format!("label {id}")).attr("data-entity", id))
 }
 
-/// Draws the flow from a stream to another.
-pub(crate) fn flow(flow: &FlowLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
-    let state = match flow.state {
-        FlowState::Waiting => "flow waiting",
-        state if state.is_bad() || flow.is_cut_off => "flow stalled",
-        _ => "flow",
+/// Draws the feed from a stream to another.
+pub(crate) fn feed(feed: &FeedLine, focusable: impl Fn(Shape) -> Shape) -> Shape {
+    let state = match feed.state {
+        FeedState::Waiting => "feed waiting",
+        state if state.is_bad() || feed.is_cut_off => "feed stalled",
+        _ => "feed",
     };
-    let path_data = flow.path.svg_data();
-    let plate = flow.plate.as_ref().map(|plate| Shape::pill("flow__plate", plate));
+    let path_data = feed.path.svg_data();
+    let plate = feed.plate.as_ref().map(|plate| Shape::pill("feed__plate", plate));
     Shape::entity(
-        &flow.entity,
-        classes(state, &[("selected", flow.selected), ("hot", flow.highlighted)]),
+        &feed.entity,
+        classes(state, &[("selected", feed.selected), ("hot", feed.highlighted)]),
     )
-    .child(focusable(Shape::path("flow__hit", path_data.clone())))
-    .child(Shape::path("flow__line", path_data))
-    .child(Shape::path("flow__tip", flow.path.tip()))
+    .child(focusable(Shape::path("feed__hit", path_data.clone())))
+    .child(Shape::path("feed__line", path_data))
+    .child(Shape::path("feed__tip", feed.path.tip()))
     .children(plate)
-    .children(flow.count.as_ref().map(Shape::label))
+    .children(feed.count.as_ref().map(Shape::label))
 }
 
 /// Draws the arrow between an app and a stream.

@@ -34,7 +34,7 @@ pub const fn entry_id(sign: Sign) -> &'static str {
         Sign::ZoomedOut => "strokes-and-bars",
         Sign::Next => "pointer-in-a-lane",
         Sign::Cut => "gap-in-a-line",
-        Sign::Flow => "arrow-between-streams",
+        Sign::Feed => "arrow-between-streams",
         Sign::Retained => "message-with-a-cut-corner",
         Sign::Appended => "dashed-message",
         Sign::Missing => "missing-message",

@@ -9,7 +9,7 @@ use windtunnel_query::Entity;
 use super::apps::app;
 use super::clusters::{cluster, counts, fold, harm_badges, panel, warning};
 use super::consumers::consumer;
-use super::links::{arrow, flow, link, link_label};
+use super::links::{arrow, feed, link, link_label};
 use super::servers::{cut_off_band, server};
 use super::shape::Shape;
 use super::streams::{lost_stream, stream_row, vacant};
@@ -60,8 +60,8 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
     let folds = foldable.iter().filter_map(fold);
     let links =
         stage.links.iter().map(|part| link(part, |s| focusable(s, &part.entity, &part.a11y)));
-    let flows =
-        stage.flows.iter().map(|part| flow(part, |s| focusable(s, &part.entity, &part.a11y)));
+    let feeds =
+        stage.feeds.iter().map(|part| feed(part, |s| focusable(s, &part.entity, &part.a11y)));
     let servers = servers.map(|part| server(part, |s| focusable(s, &part.entity, &part.a11y)));
     let stream_rows = stage
         .stream_rows
@@ -77,7 +77,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
         .chain(stage.lost_streams.iter().map(lost_stream))
         .chain(vacant)
         .chain([Shape::new("g").key("arrows").children(stage.arrows.iter().map(arrow))])
-        .chain(flows)
+        .chain(feeds)
         // A link's band lies above the arrow that runs in it, so that it can be selected and cut there.
         .chain(links)
         .chain(clusters)
@@ -113,7 +113,7 @@ fn remove_tab_stops(shapes: &mut [Shape]) {
 /// first server.
 fn tab_stop(stage: &Stage, focused: &str) -> String {
     let links = stage.links.iter().map(|part| &part.entity);
-    let flows = stage.flows.iter().map(|part| &part.entity);
+    let feeds = stage.feeds.iter().map(|part| &part.entity);
     let servers = stage.servers.iter().map(|part| &part.entity);
     let stream_rows = stage.stream_rows.iter().map(|part| &part.entity);
     let apps = stage.apps.iter().map(|part| &part.entity);
@@ -127,7 +127,7 @@ fn tab_stop(stage: &Stage, focused: &str) -> String {
         .chain(stream_rows)
         .chain(consumers)
         .chain(apps)
-        .chain(flows)
+        .chain(feeds)
         .chain(links)
         .chain(clusters);
     let mut ids = in_tab_order.map(Entity::id);

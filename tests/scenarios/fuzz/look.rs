@@ -116,7 +116,7 @@ fn entities_of(world: &World) -> Vec<Entity> {
         let store = view.best().map(|best| best.stream.store());
         let last = store.map_or(0, |store| store.last_seq());
         entities.push(Entity::Message { cluster, stream: Arc::clone(&name), seq: last });
-        entities.push(Entity::Flow { cluster, stream: Arc::clone(&name), source: 0 });
+        entities.push(Entity::Feed { cluster, stream: Arc::clone(&name), source: 0 });
         entities.push(Entity::Stream { cluster, name });
     }
     for view in world.consumers() {

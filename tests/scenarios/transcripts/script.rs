@@ -230,7 +230,7 @@ fn entity(world: &World, name: &str) -> Entity {
     let stream = Arc::from(*stream);
     match rest {
         [] => Entity::Stream { cluster, name: stream },
-        ["<"] => Entity::Flow { cluster, stream, source: 0 },
+        ["<"] => Entity::Feed { cluster, stream, source: 0 },
         [seq] if let Ok(seq) = seq.parse() => Entity::Message { cluster, stream, seq },
         [name, ..] => Entity::Consumer { cluster, stream, name: Arc::from(*name) },
     }

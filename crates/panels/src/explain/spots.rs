@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::results::Count;
 use windtunnel_model::{
-    AppPill, Bar, Cell, ConsumerMark, FlowLine, HarmBadge, IdMark, LaneMark, LinkLine, Motion,
+    AppPill, Bar, Cell, ConsumerMark, FeedLine, HarmBadge, IdMark, LaneMark, LinkLine, Motion,
     Packet, Rect, ServerHex, Stage, StreamRow,
 };
 use windtunnel_query::Entity;
@@ -60,7 +60,7 @@ pub(super) enum Part<'a> {
     /// The message and the ring beside a publisher.
     AckWait(&'a AppPill),
     Server(&'a ServerHex),
-    Flow(&'a FlowLine),
+    Feed(&'a FeedLine),
     Link(&'a LinkLine),
     Harm(&'a Entity, &'a HarmBadge),
     Packet(&'a Packet),
@@ -100,9 +100,9 @@ pub(super) fn all<'a>(stage: &'a Stage, motion: &'a Motion) -> Vec<Spot<'a>> {
         let rect = server.words.iter().fold(server.rect(), |all, it| all.union(&it.rect()));
         spots.add(&server.entity, Detail::Whole, rect, Part::Server(server));
     }
-    for flow in &stage.flows {
-        let Some(plate) = &flow.plate else { continue };
-        spots.add(&flow.entity, Detail::Whole, plate.rect, Part::Flow(flow));
+    for feed in &stage.feeds {
+        let Some(plate) = &feed.plate else { continue };
+        spots.add(&feed.entity, Detail::Whole, plate.rect, Part::Feed(feed));
     }
     for link in &stage.links {
         let Some(pill) = &link.pill else { continue };

@@ -16,7 +16,7 @@ use windtunnel_model::{
 };
 use windtunnel_query::Entity;
 use windtunnel_query::apps::activity;
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::diagnosis::diagnose_entity;
 use windtunnel_shapes::{cell_sign, entry_id};
 use windtunnel_text::capitalized;
@@ -69,8 +69,8 @@ impl Explainer<'_> {
                 (app.name.text.clone(), describe_ack_wait(self.world, app.process))
             }
             Part::Server(it) => (format!("Server {}", it.name.text), Some(server(it))),
-            Part::Flow(flow) => {
-                let text = self.why(&flow.entity).unwrap_or_else(|| sentence(&flow.a11y));
+            Part::Feed(feed) => {
+                let text = self.why(&feed.entity).unwrap_or_else(|| sentence(&feed.a11y));
                 ("Copying".to_owned(), Some(text))
             }
             Part::Link(link) => ("Link between regions".to_owned(), Some(sentence(&link.a11y))),
@@ -146,11 +146,11 @@ impl Explainer<'_> {
     /// Returns why a mirror has yet to copy a message of its origin.
     fn not_copied(self, row: &StreamRow, seq: u64) -> Option<String> {
         let (cluster, name) = row.entity.stream()?;
-        let flows = Flow::all(self.world);
-        let flow = flows.iter().find(|it| it.cluster == cluster && it.stream == name)?;
+        let feeds = Feed::all(self.world);
+        let feed = feeds.iter().find(|it| it.cluster == cluster && it.stream == name)?;
         let original =
-            Entity::message(flow.origin_cluster?, &flow.source.name.as_str().into(), seq);
-        self.status_for(&original, &flow.entity())
+            Entity::message(feed.origin_cluster?, &feed.source.name.as_str().into(), seq);
+        self.status_for(&original, &feed.entity())
     }
 
     /// Returns the story of a kind of harm in a stream. What a copy has missed counts in its origin.

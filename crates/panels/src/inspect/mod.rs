@@ -10,7 +10,7 @@ mod consumer;
 mod divergence;
 mod entries;
 mod event;
-mod flow;
+mod feed;
 mod gateway;
 mod leaf_link;
 mod link;
@@ -55,7 +55,7 @@ pub fn inspect(
         Entity::Consumer { cluster, stream, name } => {
             consumer::inspect(names, *cluster, stream, name, rows)
         }
-        Entity::Flow { .. } => flow::inspect(names, entity),
+        Entity::Feed { .. } => feed::inspect(names, entity),
         Entity::Link(a, b) => gateway::inspect(names, *a, *b)
             .or_else(|| leaf_link::inspect(names, *a, *b))
             .or_else(|| link::inspect(names, *a, *b)),

@@ -72,7 +72,7 @@ fn one_of_each(world: &World) -> Vec<Entity> {
         stream_in(US, "ORDERS"),
         Entity::Message { cluster: US, stream: "ORDERS".into(), seq: 1 },
         Entity::Consumer { cluster: US, stream: "ORDERS".into(), name: "work".into() },
-        Entity::Flow { cluster: US, stream: "COPY".into(), source: 0 },
+        Entity::Feed { cluster: US, stream: "COPY".into(), source: 0 },
         Entity::link(process("us-east/n1"), process("us-east/n2")),
         Entity::Event(EventId(0)),
     ];
@@ -85,7 +85,7 @@ fn one_of_each(world: &World) -> Vec<Entity> {
             | Entity::Stream { .. }
             | Entity::Message { .. }
             | Entity::Consumer { .. }
-            | Entity::Flow { .. }
+            | Entity::Feed { .. }
             | Entity::Link(..)
             | Entity::Event(_) => {}
         }

@@ -80,7 +80,7 @@ fn in_a_folded_region_an_order_travels_on_the_arrows_and_hops_unfold_it() {
     let checkout = player.world().process("checkout");
     let publish = &stage.arrows.iter().find(|it| Some(it.app) == checkout).unwrap().path;
     for (class, path) in
-        [(Class::Publish, publish), (Class::Ack, publish), (Class::Mirror, &stage.flows[0].path)]
+        [(Class::Publish, publish), (Class::Ack, publish), (Class::Mirror, &stage.feeds[0].path)]
     {
         assert!(
             packets.iter().any(|it| it.class == class && path.crosses(&Rect::around(it.at, 5.0))),

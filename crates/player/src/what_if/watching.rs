@@ -1,5 +1,7 @@
 //! The commands of *Test this design*. A watched run takes the place of the user's own, as a what-if's does.
 
+use windtunnel_model::controls::FlowChoices;
+
 use super::design_test::DesignTest;
 use super::{OnStage, WhatIf, show_cannot_repeat};
 use crate::player::command::PlayerCommand;
@@ -52,9 +54,10 @@ impl WhatIf {
                 self.own_session = Some(session);
                 // Otherwise the stage would follow the test's calls from flow to flow.
                 if let Some(value) = watch.row.worst_hit.clone() {
-                    stage
-                        .player
-                        .dispatch(PlayerCommand::Choose { name: "show:".to_owned(), value });
+                    stage.player.dispatch(PlayerCommand::Choose {
+                        name: FlowChoices::NAME.to_owned(),
+                        value,
+                    });
                 }
                 self.watched = Some(watch);
                 stage.player.dispatch(PlayerCommand::Play);

@@ -73,7 +73,7 @@ pub fn only_reads(input: &Input) -> bool {
 fn samples_for(world: &World, thing: &Entity) -> Vec<Code> {
     let mut stored = None;
     let snippets = match thing {
-        Entity::Stream { cluster, name } | Entity::Flow { cluster, stream: name, .. } => {
+        Entity::Stream { cluster, name } | Entity::Feed { cluster, stream: name, .. } => {
             stream_snippets(world, *cluster, name)
         }
         Entity::Message { cluster, stream, seq } => {

@@ -1,5 +1,5 @@
-//! Mirrors and sources: the flows between streams, and the steps of a failover.
+//! Mirrors and sources: the feeds between streams, and the steps of a failover.
 
+pub mod feed;
 pub mod fence;
-pub mod flow;
 pub mod promotion;

@@ -32,8 +32,8 @@ pub(super) fn summary(names: Names<'_>, consumers: &[ConsumerView<'_>], stage: &
     add("Contents", cards.flat_map(|card| &card.rows).map(|row| row.a11y.clone()).collect());
     let drawn = consumers.iter().filter(|consumer| has_drawn_lane(stage, consumer));
     add("Consumers", drawn.filter_map(position).collect());
-    let working = stage.flows.iter().filter(|flow| !flow.state.is_bad());
-    add("Copies", working.map(|flow| flow.a11y.clone()).collect());
+    let working = stage.feeds.iter().filter(|feed| !feed.state.is_bad());
+    add("Copies", working.map(|feed| feed.a11y.clone()).collect());
     add("Apps", stage.apps.iter().map(|app| app_in_short(names, app)).collect());
     let mut faults = Vec::new();
     for server in stage.servers.iter().filter(|server| server.state != ProcState::Up) {
@@ -43,7 +43,7 @@ pub(super) fn summary(names: Names<'_>, consumers: &[ConsumerView<'_>], stage: &
         faults.push(format!("{} has no leader", row.stream_name()));
     }
     faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
-    faults.extend(stage.flows.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
+    faults.extend(stage.feeds.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
     add("Faults", faults);
     add("Harm", stage.harm_texts());
     sentences.join(" ")

@@ -12,7 +12,7 @@ use super::app_words::{failed_write, last_call};
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::consumers;
 use super::context::{StageContext, stream_entity};
-use super::flows::ports_at;
+use super::feeds::ports_at;
 use super::hub_routes::{End, straight_down};
 use super::places::AppPlace;
 use super::tracks::{Stop, Tracks};

@@ -5,7 +5,7 @@ use windtunnel_model::{Label, Path, Point, Rect, Stage};
 use super::context::StageContext;
 use super::places::AppPlace;
 use super::tracks::Tracks;
-use super::{app_arrows, flows, stream_title};
+use super::{app_arrows, feeds, stream_title};
 use crate::layout::FlowView;
 use crate::layout::labels::LabelPlacer;
 use crate::layout::routing::{OBSTACLE_DISTANCE, Router};
@@ -34,7 +34,7 @@ pub(super) fn draw(
             tracks.reserve(card, stream);
         }
     }
-    stage.flows = flows::draw(cx, &mut router, &mut tracks, stage);
+    stage.feeds = feeds::draw(cx, &mut router, &mut tracks, stage);
     app_arrows::draw(cx, &mut router, apps, stage);
     if let Some(tracks) = &mut tracks {
         for app in apps {
@@ -43,7 +43,7 @@ pub(super) fn draw(
         }
     }
     let paths =
-        stage.flows.iter().map(|flow| &flow.path).chain(stage.arrows.iter().map(|it| &it.path));
+        stage.feeds.iter().map(|feed| &feed.path).chain(stage.arrows.iter().map(|it| &it.path));
     let legs: Vec<Rect> = paths.flat_map(Path::legs).map(|[a, b]| Rect::between(a, b)).collect();
     for leg in &legs {
         placer.take(leg.grow(1.0));
@@ -58,8 +58,8 @@ pub(super) fn draw(
             legs.iter().filter(|leg| leg.overlaps(&title_band)).map(|leg| leg.x).collect();
         stream_title::add(cx, placer, place.stream, &crossing_xs, stream_row);
     }
-    flows::add_labels(cx, placer, &mut stage.flows);
-    stage.copy_paths = flows::copy_paths(cx, stage);
+    feeds::add_labels(cx, placer, &mut stage.feeds);
+    stage.copy_paths = feeds::copy_paths(cx, stage);
 }
 
 /// Returns the things that arrows pass around. Slots count even while they are empty, so that an arrow keeps

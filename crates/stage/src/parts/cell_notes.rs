@@ -59,20 +59,20 @@ pub(super) fn relation(
     owner: &StreamView<'_>,
     message: &StoredMessage,
 ) -> Option<Note> {
-    let flows = cx.flows_into(owner);
-    if let Some((flow, origin)) =
-        flows.clone().find_map(|flow| Some((flow, flow.origin_seq(message)?)))
+    let feeds = cx.feeds_into(owner);
+    if let Some((feed, origin)) =
+        feeds.clone().find_map(|feed| Some((feed, feed.origin_seq(message)?)))
     {
         let mut others =
-            flows.filter(|other| other.origin_entity() != flow.origin_entity()).peekable();
+            feeds.filter(|other| other.origin_entity() != feed.origin_entity()).peekable();
         if others.peek().is_none() {
             return (origin != message.seq).then(|| Note::plain(format!("was #{origin}")));
         }
         // Origins of the same name differ in their region.
-        let is_ambiguous = others.any(|other| other.source.name == flow.source.name);
-        let origin_cluster = if is_ambiguous { flow.origin_cluster } else { None };
+        let is_ambiguous = others.any(|other| other.source.name == feed.source.name);
+        let origin_cluster = if is_ambiguous { feed.origin_cluster } else { None };
         let region = origin_cluster.map(|it| cx.names.cluster(it));
-        let name = short(region.unwrap_or(&flow.source.name), 20);
+        let name = short(region.unwrap_or(&feed.source.name), 20);
         return Some(Note::plain(format!("from {name} #{origin}")));
     }
     let (_, tracked) = cx.world().tracked_at(&owner.key(), message.seq, message.at)?;

@@ -21,7 +21,7 @@ use super::sequences::Sequences;
 use super::single_cell::{add_signs, cell, last_flushed_seq};
 use super::token_row::{self, TokenSize};
 use super::zoom::{Division, Zoom};
-use super::{cell_ranges, flow_status, pictures};
+use super::{cell_ranges, feed_status, pictures};
 use crate::layout::cells_height;
 
 /// The cells of a stream.
@@ -111,7 +111,7 @@ pub(super) fn draw<'a>(
     let flushed = if has_disks { last_flushed_seq(cx, sequences) } else { None };
     let store = sequences.stream.store();
     row.unflushed = flushed.map_or(0, |seq| store.pending(">", seq.saturating_add(1)));
-    let origins = flow_status::origins(cx, sequences.owner);
+    let origins = feed_status::origins(cx, sequences.owner);
     let has_notes = rect.h >= cells_height(1);
     let painter = Painter { cx, sequences, origins, flushed, tokens, has_notes };
     for piece in pieces {
@@ -137,7 +137,7 @@ pub(super) fn draw<'a>(
 struct Painter<'a> {
     cx: StageContext<'a>,
     sequences: &'a Sequences<'a>,
-    origins: flow_status::Origins<'a>,
+    origins: feed_status::Origins<'a>,
     /// The last sequence that is on disk, if that is shown.
     flushed: Option<u64>,
     tokens: TokenSize,
@@ -263,7 +263,7 @@ fn inlet_x(
     let is_for_stream = |wanted: &&str| {
         sequences.stream.config().subjects.iter().any(|it| subject::matches(it, wanted))
     };
-    let is_behind = cx.flows_into(sequences.owner).any(|flow| flow.behind() > 0);
+    let is_behind = cx.feeds_into(sequences.owner).any(|feed| feed.behind() > 0);
     let last = cells.last().filter(|cell| cell.kind != CellKind::Lost);
     let awaits_message = (is_behind || cx.publishes.iter().any(is_for_stream))
         && last.is_none_or(|cell| cell.kind != CellKind::Appended);

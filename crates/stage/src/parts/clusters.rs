@@ -8,7 +8,7 @@ use windtunnel_model::{
     ClusterPanel, FoldButton, Health, Label, Pill, Point, Rect, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::copies::flow::FlowState;
+use windtunnel_query::copies::feed::FeedState;
 use windtunnel_query::format::brief;
 use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::{count, list};
@@ -261,12 +261,12 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
         .collect();
     let up = servers.iter().filter(|state| **state == ProcState::Up).count();
     let leaderless = streams.iter().filter(is_in_cluster).filter(|s| s.leader().is_none()).count();
-    let flows_in = || cx.flows.iter().filter(|flow| flow.cluster == cluster);
+    let feeds_in = || cx.feeds.iter().filter(|feed| feed.cluster == cluster);
     let silent =
-        flows_in().filter(|flow| matches!(flow.state, FlowState::Stalled | FlowState::Unreachable));
-    let silent: BTreeSet<ClusterId> = silent.filter_map(|flow| flow.origin_cluster).collect();
-    let orphaned = flows_in().filter(|flow| flow.state == FlowState::Orphaned).count();
-    let is_waiting = flows_in().any(|flow| matches!(flow.retry, Some(Retry::In(_))));
+        feeds_in().filter(|feed| matches!(feed.state, FeedState::Stalled | FeedState::Unreachable));
+    let silent: BTreeSet<ClusterId> = silent.filter_map(|feed| feed.origin_cluster).collect();
+    let orphaned = feeds_in().filter(|feed| feed.state == FeedState::Orphaned).count();
+    let is_waiting = feeds_in().any(|feed| matches!(feed.retry, Some(Retry::In(_))));
     let is_cut_off_from_all = || {
         world
             .topology()

@@ -66,11 +66,11 @@ fn sourcing_name(
     served: ServedStream<'_>,
 ) -> String {
     let topology = cx.world().topology();
-    let is_used = cx.flows.iter().any(|flow| {
-        flow.origin_cluster.map(|at| topology.jetstream_of(at))
+    let is_used = cx.feeds.iter().any(|feed| {
+        feed.origin_cluster.map(|at| topology.jetstream_of(at))
             == Some(topology.jetstream_of(consumer.cluster))
-            && *flow.source.name == **consumer.stream
-            && *served.name == **flow.stream
+            && *feed.source.name == **consumer.stream
+            && *served.name == **feed.stream
     });
     format!("{} {}", if is_used { "feeds" } else { "once fed" }, served_stream_name(served))
 }

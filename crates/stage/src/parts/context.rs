@@ -13,7 +13,7 @@ use windtunnel_lesson::{DrawOptions, Motif};
 use windtunnel_model::Tone;
 use windtunnel_model::tints::{Tints, Topic};
 use windtunnel_query::Entity;
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::names::Names;
 
 use super::token_row::TokenSize;
@@ -111,8 +111,8 @@ pub(super) struct StageContext<'a> {
     pub(super) placed: &'a [StreamPlace<'a>],
     /// The consumers of all streams.
     pub(super) consumers: &'a [ConsumerView<'a>],
-    /// The flows between streams.
-    pub(super) flows: &'a [Flow<'a>],
+    /// The feeds between streams.
+    pub(super) feeds: &'a [Feed<'a>],
     /// The engine's answers about the status of messages.
     pub(super) statuses: &'a Statuses<'a>,
     pub(super) tints: &'a RefCell<Tints>,
@@ -130,11 +130,11 @@ impl<'a> StageContext<'a> {
     }
 
     /// Returns the mirror or the sources of a stream.
-    pub(super) fn flows_into(
+    pub(super) fn feeds_into(
         self,
         stream: &StreamView<'_>,
-    ) -> impl Iterator<Item = &'a Flow<'a>> + Clone {
-        self.flows.iter().filter(move |flow| flow.has_destination(stream))
+    ) -> impl Iterator<Item = &'a Feed<'a>> + Clone {
+        self.feeds.iter().filter(move |feed| feed.has_destination(stream))
     }
 
     /// Returns the sequences under which a stream has the message that the user looks at.

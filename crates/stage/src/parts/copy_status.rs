@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
 use windtunnel_model::{Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::streams::stream_content::get;
 
 use super::context::StageContext;
@@ -28,7 +28,7 @@ pub(super) fn names_width(
     if !has_names || place.rect.w < MIN_WIDTH_FOR_NAMES {
         return place.indent;
     }
-    let copies = filtered_copies(cx.flows, cx.streams, owner);
+    let copies = filtered_copies(cx.feeds, cx.streams, owner);
     let widths = copies.map(|it| TextStyle::Strong.width(it.name).min(MAX_NAME_WIDTH) + 2.0 * PAD);
     widths.fold(place.indent, f64::max)
 }
@@ -44,7 +44,7 @@ pub(super) fn add(
         return;
     }
     let Some(best) = owner.best() else { return };
-    let copies: Vec<_> = filtered_copies(cx.flows, cx.streams, owner).collect();
+    let copies: Vec<_> = filtered_copies(cx.feeds, cx.streams, owner).collect();
     let names_width = names_width(cx, owner, place);
     let best_row = stream_row.replicas.iter().find(|row| row.server == best.server);
     let cells = best_row.map_or(&stream_row.cells, |row| &row.cells);
@@ -56,8 +56,8 @@ pub(super) fn add(
             let name = in_row(name, row, row.x + PAD, TextStyle::Strong, Tone::Muted);
             stream_row.statuses.push(name);
         }
-        let flows = cx.flows.iter().filter(|it| it.has_origin(owner) && it.has_destination(copy));
-        let sources = flows.map(|flow| StreamReader::Copy { stream: copy, source: flow.source });
+        let feeds = cx.feeds.iter().filter(|it| it.has_origin(owner) && it.has_destination(copy));
+        let sources = feeds.map(|feed| StreamReader::Copy { stream: copy, source: feed.source });
         for cell in cells {
             let Some(message) = get(best.stream, cell.seq) else { continue };
             let mut statuses = sources.clone().map(|it| cx.statuses.status(message.into(), it));
@@ -97,11 +97,11 @@ pub(super) fn add(
 
 /// Returns the streams that copy only some subjects of `origin`.
 pub(super) fn filtered_copies<'a>(
-    flows: &'a [Flow<'a>],
+    feeds: &'a [Feed<'a>],
     streams: &'a [StreamView<'a>],
     origin: &StreamView<'_>,
 ) -> impl Iterator<Item = &'a StreamView<'a>> + use<'a> {
-    let filtered: Vec<&Flow<'_>> =
-        flows.iter().filter(|flow| flow.has_filter() && flow.has_origin(origin)).collect();
-    streams.iter().filter(move |copy| filtered.iter().any(|flow| flow.has_destination(copy)))
+    let filtered: Vec<&Feed<'_>> =
+        feeds.iter().filter(|feed| feed.has_filter() && feed.has_origin(origin)).collect();
+    streams.iter().filter(move |copy| filtered.iter().any(|feed| feed.has_destination(copy)))
 }

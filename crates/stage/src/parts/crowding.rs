@@ -2,7 +2,7 @@
 
 use windtunnel_engine::world::World;
 use windtunnel_model::{LayoutHints, Path, Stage};
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 
 use super::{Attention, build};
 use crate::layout::{REGION_PADDING, Slots};
@@ -25,8 +25,8 @@ pub fn fits_in_full(world: &World, slots: &Slots, hints: LayoutHints) -> bool {
     stage.window.contains(&stage.bounds)
         && rows.all(|row| !row.is_line && row.lanes.more.is_none())
         && stage.clusters.iter().all(|cluster| cluster.more_apps.is_empty())
-        && stage.flows.len() == Flow::all(world).len()
-        && !stage.flows.iter().any(|line| is_at_edge(&stage, &line.path))
+        && stage.feeds.len() == Feed::all(world).len()
+        && !stage.feeds.iter().any(|line| is_at_edge(&stage, &line.path))
 }
 
 /// Returns whether an arrow takes the way around the streams, at the left or right edge of the stage.

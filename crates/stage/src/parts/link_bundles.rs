@@ -2,14 +2,14 @@
 
 use windtunnel_engine::kernel::{LinkSpec, ProcId};
 use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
-use windtunnel_model::{FlowLine, LinkLine, LinkLineKind, LinkState, Path, Point, Rect, Stage};
+use windtunnel_model::{FeedLine, LinkLine, LinkLineKind, LinkState, Path, Point, Rect, Stage};
 use windtunnel_query::Entity;
 use windtunnel_query::format::link_properties;
 use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::count;
 
 use super::StageContext;
-use super::flows::MAX_ALWAYS_DRAWN;
+use super::feeds::MAX_ALWAYS_DRAWN;
 use super::links::{has_leaf_line, line, state, with_label};
 use crate::layout;
 use crate::layout::labels::LabelPlacer;
@@ -33,7 +33,7 @@ impl Join<'_> {
 
 /// Returns the pairs of regions that have links.
 pub(super) fn joins<'a>(cx: StageContext<'a>, stage: &Stage) -> Vec<Join<'a>> {
-    let flows = stage.flows.as_slice();
+    let feeds = stage.feeds.as_slice();
     let world = cx.world();
     let layouts = &cx.layout.clusters;
     let (links, ends): (Vec<_>, Vec<_>) = world
@@ -47,9 +47,9 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, stage: &Stage) -> Vec<Join<'a>> {
         })
         .unzip();
     let panels: Vec<Rect> = layouts.iter().map(|cluster| cluster.panel).collect();
-    // Among more flows, arrows come and go with the pointer, and must not move the links.
-    let lasting = if cx.flows.len() <= MAX_ALWAYS_DRAWN { flows } else { &[] };
-    let arrows: Vec<&Path> = lasting.iter().map(|flow| &flow.path).collect();
+    // Among more feeds, arrows come and go with the pointer, and must not move the links.
+    let lasting = if cx.feeds.len() <= MAX_ALWAYS_DRAWN { feeds } else { &[] };
+    let arrows: Vec<&Path> = lasting.iter().map(|feed| &feed.path).collect();
     let paths = layout::links::joins(cx.layout.bounds, &panels, &ends, &arrows);
     let links_with_paths = links.into_iter().zip(ends).zip(paths);
     let join = |((link, (first, second)), path): (_, Path)| {
@@ -58,7 +58,7 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, stage: &Stage) -> Vec<Join<'a>> {
             let is_band = !cx.is_slim(first) && !cx.is_slim(second);
             return Join { link, clusters, path, is_band };
         }
-        if let Some(shared) = along_flow(cx, clusters, flows) {
+        if let Some(shared) = along_feed(cx, clusters, feeds) {
             return Join { link, clusters, path: Path::Legs(shared), is_band: true };
         }
         // In an overview, copies travel on the link itself, so its label has to stand beside it.
@@ -83,10 +83,10 @@ fn to_hub(cx: StageContext<'_>, clusters: [ClusterId; 2]) -> Option<Path> {
 /// Returns the line from one region to another above or below it, if an arrow between their streams
 /// goes straight across the gap. Arrows of collapsed streams do not count, because they appear only while
 /// highlighted.
-fn along_flow(
+fn along_feed(
     cx: StageContext<'_>,
     clusters: [ClusterId; 2],
-    flows: &[FlowLine],
+    feeds: &[FeedLine],
 ) -> Option<Vec<Point>> {
     let [a, b] = clusters.map(|cluster| &cx.layout.clusters[cluster]);
     let edges = if a.panel.y < b.panel.y {
@@ -94,9 +94,9 @@ fn along_flow(
     } else {
         [a.panel.y, b.panel.bottom()]
     };
-    let joins_them = |flow: &&FlowLine| match (&flow.origin, &flow.entity) {
-        (Some(Entity::Stream { cluster: from, .. }), Entity::Flow { cluster: to, .. }) => {
-            !flow.joins_lines && clusters == [*from.min(to), *from.max(to)]
+    let joins_them = |feed: &&FeedLine| match (&feed.origin, &feed.entity) {
+        (Some(Entity::Stream { cluster: from, .. }), Entity::Feed { cluster: to, .. }) => {
+            !feed.joins_lines && clusters == [*from.min(to), *from.max(to)]
         }
         _ => false,
     };
@@ -104,8 +104,8 @@ fn along_flow(
         edges.iter().all(|y| leg.y < *y && *y < leg.bottom())
             && [a, b].iter().all(|it| it.panel.x < leg.x && leg.x < it.panel.right())
     };
-    flows.iter().filter(joins_them).find_map(|flow| {
-        let leg = flow.path.legs().map(|[from, to]| Rect::between(from, to)).find(is_across)?;
+    feeds.iter().filter(joins_them).find_map(|feed| {
+        let leg = feed.path.legs().map(|[from, to]| Rect::between(from, to)).find(is_across)?;
         Some(edges.map(|y| Point::new(leg.x, y)).into())
     })
 }

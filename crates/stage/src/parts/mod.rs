@@ -29,9 +29,9 @@ mod elections;
 mod equal_columns;
 mod family;
 mod fault_mark;
+mod feed_status;
+mod feeds;
 pub mod flight_steps;
-mod flow_status;
-mod flows;
 mod fullness;
 mod gateways;
 mod harm;
@@ -72,7 +72,7 @@ use std::sync::Arc;
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_events::related::Related;
 use windtunnel_model::{BAND_CLEARANCE, LayoutHints, Legend, Point, Rect, Stage};
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::focus::shown::Shown;
 use windtunnel_query::names::Names;
 
@@ -104,7 +104,7 @@ pub fn rank_regions_by(start: &World, slots: &mut Slots) {
     let streams = start.streams();
     slots.start = Some(RankBasis {
         with_streams: streams.iter().map(|stream| stream.cluster).collect(),
-        edges: places::between_regions(&Flow::among(start, &streams)),
+        edges: places::between_regions(&Feed::among(start, &streams)),
     });
 }
 
@@ -125,7 +125,7 @@ pub fn build(
         if hints.is_presented { Attention { in_caption: &[], ..attention } } else { attention };
     let names = Names::new(world);
     let streams = world.streams();
-    let flows = Flow::among(world, &streams);
+    let feeds = Feed::among(world, &streams);
     let consumers = world.consumers();
     let selection = attention.selection.map(|entity| names.with_current_cluster(entity));
     let shown = Shown::new(world, attention.shown).with_selection(selection.as_ref());
@@ -133,7 +133,7 @@ pub fn build(
         names,
         streams: &streams,
         consumers: &consumers,
-        flows: &flows,
+        feeds: &feeds,
         shown,
         is_figure: hints.is_figure,
     };
@@ -169,7 +169,7 @@ pub fn build(
         lost_streams: &world.lost_streams(&streams),
         placed: &placed,
         consumers: &consumers,
-        flows: &flows,
+        feeds: &feeds,
         statuses: &world.statuses(),
         tints: &tints,
         faults: &world.faults(),
@@ -206,7 +206,7 @@ pub fn build(
         plain::add_server_faults(cx, cluster, panel, &mut placer);
     }
     add_links(cx, &mut placer, &mut stage);
-    flows::add_counts(cx, &mut placer, &mut stage.flows);
+    feeds::add_counts(cx, &mut placer, &mut stage.feeds);
     links::label_selected_and_hovered(cx, &mut placer, &mut stage.links);
     stage.summary = a11y::summary(names, &consumers, &stage);
     stage.legend = Legend::new(&stage);

@@ -289,7 +289,7 @@ fn shifted_clear_of_others(packets: &[Packet], mut chip: Chip) -> Option<Chip> {
 /// Returns the arrows of the stage that are part of a path.
 fn arrows_along(stage: &Stage, path: &Path) -> Vec<Path> {
     let arrows =
-        stage.arrows.iter().map(|it| &it.path).chain(stage.flows.iter().map(|it| &it.path));
+        stage.arrows.iter().map(|it| &it.path).chain(stage.feeds.iter().map(|it| &it.path));
     let is_on_path = |at: Point| path.crosses(&Rect::around(at, 1.0));
     arrows
         .filter(|arrow| is_on_path(arrow.point(0.0)) && is_on_path(arrow.point(1.0)))
@@ -346,8 +346,8 @@ fn stage_placer(stage: &Stage) -> LabelPlacer {
         }
     }
     placer.take_pills(stage.links.iter().flat_map(|line| &line.pill));
-    placer.take_pills(stage.flows.iter().flat_map(|line| &line.plate));
-    placer.take_labels(stage.flows.iter().flat_map(|line| &line.count));
+    placer.take_pills(stage.feeds.iter().flat_map(|line| &line.plate));
+    placer.take_labels(stage.feeds.iter().flat_map(|line| &line.count));
     placer
 }
 

@@ -13,7 +13,7 @@ use windtunnel_model::tints::TintedSource;
 use windtunnel_query::Entity;
 use windtunnel_query::apps::app_streams::Uses;
 use windtunnel_query::apps::holding::Holding;
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::focus::in_use::last_stream;
 use windtunnel_query::focus::shown::Shown;
 use windtunnel_query::names::Names;
@@ -40,7 +40,7 @@ pub(super) struct SlotAssigner<'a> {
     pub(super) names: Names<'a>,
     pub(super) streams: &'a [StreamView<'a>],
     pub(super) consumers: &'a [ConsumerView<'a>],
-    pub(super) flows: &'a [Flow<'a>],
+    pub(super) feeds: &'a [Feed<'a>],
     pub(super) shown: Shown<'a>,
     pub(super) is_figure: bool,
 }
@@ -199,9 +199,9 @@ impl<'a> SlotAssigner<'a> {
         let mut placed = Vec::new();
         for stream in self.streams {
             let Some((index, slot)) = slots.stream(stream.cluster, stream.name) else { continue };
-            let entering = self.flows.iter().filter(|flow| flow.has_destination(stream));
+            let entering = self.feeds.iter().filter(|feed| feed.has_destination(stream));
             let consumers = consumers_in_use(self.consumers, stream);
-            let leaving = self.flows.iter().filter(|flow| flow.has_origin(stream));
+            let leaving = self.feeds.iter().filter(|feed| feed.has_origin(stream));
             if may_unfold {
                 let shown =
                     consumers.iter().filter(|it| !has_lane(it) && !self.is_of_ended_watch(it));
@@ -218,18 +218,18 @@ impl<'a> SlotAssigner<'a> {
                 is_copy: entering.clone().next().is_some(),
                 has_remote_origin: entering
                     .clone()
-                    .any(|flow| flow.origin_cluster != Some(stream.cluster)),
-                labels: entering.clone().filter_map(Flow::label).count().min(MAX_ROWS),
+                    .any(|feed| feed.origin_cluster != Some(stream.cluster)),
+                labels: entering.clone().filter_map(Feed::label).count().min(MAX_ROWS),
                 is_origin: leaving.clone().next().is_some(),
                 uses_link: entering
                     .clone()
                     .chain(leaving)
-                    .any(|flow| flow.origin_cluster != Some(flow.cluster))
+                    .any(|feed| feed.origin_cluster != Some(feed.cluster))
                     || apps
                         .iter()
                         .flat_map(|app| &app.remote)
                         .any(|it| it.cluster == stream.cluster && it.name == *stream.name),
-                statuses: filtered_copies(self.flows, self.streams, stream).count(),
+                statuses: filtered_copies(self.feeds, self.streams, stream).count(),
                 cells: store.map_or(0, |it| {
                     it.last_seq().saturating_add(1).saturating_sub(it.first_seq().max(1))
                 }),
@@ -239,13 +239,13 @@ impl<'a> SlotAssigner<'a> {
             slot.place_in_flow =
                 one_flow.iter().position(|it| *it == entity).unwrap_or(one_flow.len());
             let is_mirror = stream.mirror().is_some();
-            let origin = entering.clone().find_map(Flow::origin_entity);
+            let origin = entering.clone().find_map(Feed::origin_entity);
             let original = if is_mirror { origin } else { Some(entity) };
             // A promoted mirror keeps its row.
             slot.original = slot.original.take().or_else(|| stream_of(&original?));
-            let local = entering.filter(|flow| flow.origin_cluster == Some(stream.cluster));
+            let local = entering.filter(|feed| feed.origin_cluster == Some(stream.cluster));
             let origins: Vec<Arc<str>> =
-                local.map(|flow| flow.source.name.as_str().into()).collect();
+                local.map(|feed| feed.source.name.as_str().into()).collect();
             if !origins.is_empty() {
                 slot.origins = origins;
             }
@@ -254,7 +254,7 @@ impl<'a> SlotAssigner<'a> {
             placed.push(StreamPlace { stream, slot: index });
         }
         slots.rank_streams();
-        slots.rank_regions(between_regions(self.flows));
+        slots.rank_regions(between_regions(self.feeds));
         placed.sort_by_key(|place| (place.stream.cluster, place.slot));
         placed
     }
@@ -348,9 +348,9 @@ impl<'a> SlotAssigner<'a> {
     pub(super) fn origins(self) -> Vec<TintedSource> {
         let mut origins: Vec<TintedSource> = Vec::new();
         for stream in self.streams {
-            let sources = self.flows.iter().filter(|flow| flow.has_destination(stream));
+            let sources = self.feeds.iter().filter(|feed| feed.has_destination(stream));
             let sourced =
-                self.streams.iter().filter(|it| sources.clone().any(|flow| flow.has_origin(it)));
+                self.streams.iter().filter(|it| sources.clone().any(|feed| feed.has_origin(it)));
             if sources.clone().nth(1).is_none() || sourced.clone().nth(1).is_none() {
                 continue;
             }
@@ -367,12 +367,12 @@ impl<'a> SlotAssigner<'a> {
 }
 
 /// Returns the edges from the regions of origins to those of their copies.
-pub(super) fn between_regions(flows: &[Flow<'_>]) -> Vec<CopyEdge> {
-    let edge = |flow: &Flow<'_>| {
-        let from = flow.origin_cluster.filter(|from| *from != flow.cluster)?;
-        Some(CopyEdge { from: from.0, to: flow.cluster.0 })
+pub(super) fn between_regions(feeds: &[Feed<'_>]) -> Vec<CopyEdge> {
+    let edge = |feed: &Feed<'_>| {
+        let from = feed.origin_cluster.filter(|from| *from != feed.cluster)?;
+        Some(CopyEdge { from: from.0, to: feed.cluster.0 })
     };
-    flows.iter().filter_map(edge).collect()
+    feeds.iter().filter_map(edge).collect()
 }
 
 /// Returns the stream that an entity is, or is a part of.

@@ -88,15 +88,15 @@ impl Sequences<'_> {
     fn is_subject_decisive(&self) -> bool {
         let Self { cx, owner, .. } = *self;
         let config = self.stream.config();
-        let mut flows =
-            cx.flows.iter().filter(|it| it.has_origin(owner) || it.has_destination(owner));
+        let mut feeds =
+            cx.feeds.iter().filter(|it| it.has_origin(owner) || it.has_destination(owner));
         let has_filter = |consumer: &&ConsumerView<'_>| {
             let filters = consumer.config().into_iter().flat_map(|it| it.filters());
             let filters: Vec<&str> = filters.collect();
             has_lane(consumer) && !filters.is_empty() && config.subjects != filters
         };
         config.subject_transform.is_some()
-            || flows.any(|flow| flow.describe_filter().is_some())
+            || feeds.any(|feed| feed.describe_filter().is_some())
             || consumers_in_use(cx.consumers, owner).iter().any(has_filter)
     }
 

@@ -12,7 +12,7 @@ use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKe
 use windtunnel_engine::world::{MessageStatus, Replica, StreamReader, StreamView};
 use windtunnel_lesson::Motif;
 use windtunnel_model::CellKind;
-use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::copies::feed::{Feed, FeedState};
 use windtunnel_query::streams::stream_content::{self, StoredMessage, Stream, last_seq};
 
 use super::bucket_rows::Contents;
@@ -89,8 +89,8 @@ pub(super) struct Sequences<'a> {
     pub(super) harm: &'a StreamHarm,
     /// The leaders without a majority. Their log entries follow the last sequence.
     rivals: Vec<&'a Replica<'a>>,
-    /// The flow and the origin, if it is a mirror.
-    origin: Option<(&'a Flow<'a>, &'a Stream)>,
+    /// The feed and the origin, if it is a mirror.
+    origin: Option<(&'a Feed<'a>, &'a Stream)>,
     /// The key of that origin.
     origin_key: Option<StreamKey>,
     /// The number of deliveries of each message that was redelivered and is not acknowledged.
@@ -125,9 +125,9 @@ impl<'a> Sequences<'a> {
             }
         }
         let last_lost = lost.keys().copied().fold(last_in_log, u64::max);
-        let mirror = cx.flows_into(owner).find(|flow| flow.is_mirror());
-        let origin = mirror.and_then(|flow| Some((flow, flow.origin_content(cx.streams)?)));
-        let origin_view = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
+        let mirror = cx.feeds_into(owner).find(|feed| feed.is_mirror());
+        let origin = mirror.and_then(|feed| Some((feed, feed.origin_content(cx.streams)?)));
+        let origin_view = mirror.and_then(|feed| cx.streams.iter().find(|it| feed.has_origin(it)));
         Some(Self {
             cx,
             owner,
@@ -238,14 +238,14 @@ impl<'a> Sequences<'a> {
         let is_behind = self.last_with_rivals() > own || self.is_behind_origin() || has_missed_news;
         // A stream with sources has its own numbers, so its backlog can be seen only in its origins.
         let sources =
-            self.cx.flows.iter().filter(|it| !it.is_mirror() && it.has_origin(self.owner));
-        let uncopied = sources.map(|flow| own.saturating_add(1).saturating_sub(flow.behind()));
+            self.cx.feeds.iter().filter(|it| !it.is_mirror() && it.has_origin(self.owner));
+        let uncopied = sources.map(|feed| own.saturating_add(1).saturating_sub(feed.behind()));
         let awaited = next.chain(queued).chain(uncopied).chain(self.oldest_unacked());
         awaited.chain(is_behind.then_some(own)).min()
     }
 
     fn is_behind_origin(&self) -> bool {
-        self.origin.is_some_and(|(flow, _)| flow.behind() > 0)
+        self.origin.is_some_and(|(feed, _)| feed.behind() > 0)
     }
 
     /// Returns the next sequence at which its state may differ from that at this one. It reads none of the
@@ -458,10 +458,10 @@ impl<'a> Sequences<'a> {
 
     /// Returns [`SequenceContent::Expected`] if a mirror has yet to copy this sequence.
     fn expected(&self, seq: u64) -> Option<SequenceContent<'a>> {
-        let (flow, origin) = self.origin?;
-        let reader = StreamReader::Copy { stream: self.owner, source: flow.source };
+        let (feed, origin) = self.origin?;
+        let reader = StreamReader::Copy { stream: self.owner, source: feed.source };
         let status = self.cx.statuses.status(stream_content::get(origin, seq)?.into(), reader);
-        let is_in_flight = flow.state == FlowState::CatchingUp && !flow.is_cut_off(self.cx.world());
+        let is_in_flight = feed.state == FeedState::CatchingUp && !feed.is_cut_off(self.cx.world());
         let is_expected = matches!(status, MessageStatus::Waiting(_));
         is_expected.then_some(SequenceContent::Expected { is_in_flight })
     }

@@ -8,7 +8,7 @@ use windtunnel_query::streams::stream_content::{self, is_tombstone, last_seq, un
 use windtunnel_text::count;
 
 use super::context::{StageContext, message_entity};
-use super::flow_status;
+use super::feed_status;
 use super::sequences::{SequenceContent, Sequences};
 use crate::layout::labels::centred;
 
@@ -46,8 +46,8 @@ pub(super) fn cell(
         }
         SequenceContent::InLog(Some(it)) | SequenceContent::WithRival(_, Some(it)) => {
             // A mirror's message has the colour that it has in the origin.
-            let mirror = cx.flows_into(sequences.owner).find(|flow| flow.is_mirror());
-            let origin = mirror.and_then(|flow| cx.streams.iter().find(|it| flow.has_origin(it)));
+            let mirror = cx.feeds_into(sequences.owner).find(|feed| feed.is_mirror());
+            let origin = mirror.and_then(|feed| cx.streams.iter().find(|it| feed.has_origin(it)));
             let key = origin.unwrap_or(sequences.owner).key();
             cell.tone = cx.paint(&key, origin.map(|_| seq), &it.subject, &it.payload).tone;
         }
@@ -108,13 +108,13 @@ pub(super) fn plain_cell(
 pub(super) fn add_signs(
     cx: StageContext<'_>,
     sequences: &Sequences<'_>,
-    origins: &flow_status::Origins<'_>,
+    origins: &feed_status::Origins<'_>,
     flushed: Option<u64>,
     cell: &mut Cell,
 ) {
     let SequenceContent::Stored(message) = sequences.at(cell.seq) else { return };
     // A figure has no legend, without which a cut corner looks like a glitch.
-    let is_retained = || !cx.is_figure && flow_status::is_retained(origins, message);
+    let is_retained = || !cx.is_figure && feed_status::is_retained(origins, message);
     let replicas = sequences.replica.map_or(&*sequences.owner.replicas, std::slice::from_ref);
     let mut damaged = replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
     if let Some(replica) = damaged.next() {

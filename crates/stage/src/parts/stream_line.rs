@@ -1,7 +1,7 @@
 //! A stream that is collapsed to a line: its newest cells, or its keys or objects, and its state.
 
 use windtunnel_model::{Anchor, Label, Rect, StreamRow, TextStyle, Tone};
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::outages::partition::is_region_down;
 use windtunnel_text::escaped;
 
@@ -9,7 +9,7 @@ use super::bucket_rows::{Contents, Entry};
 use super::fullness::Usage;
 use super::harm::Tally;
 use super::sequences::Sequences;
-use super::{StageContext, cell_notes, cells, flow_status};
+use super::{StageContext, cell_notes, cells, feed_status};
 use crate::layout::labels::{fit, in_row};
 
 /// The maximum number of keys or objects that a line lists.
@@ -35,17 +35,17 @@ pub(super) fn fill<'a>(
     let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Tone::Fault));
     // A region that is down says so once, for all its streams.
     let is_dark = is_region_down(cx.world(), stream.cluster);
-    let status = if is_dark { None } else { flow_status::status_texts(cx, stream) };
+    let status = if is_dark { None } else { feed_status::status_texts(cx, stream) };
     let is_failing = status.as_ref().is_some_and(|(_, tone)| *tone == Tone::Fault);
-    let lacks_contact = flow_status::lacks_contact(cx, stream);
+    let lacks_contact = feed_status::lacks_contact(cx, stream);
     let (states, tone) = if is_failing || lacks_contact { status } else { harm.or(status) }
         .unwrap_or((Vec::new(), Tone::Ack));
     let notes = cell_notes::summary(cx, stream);
     let is_narrow = rect.w < MIN_CELLS_WIDTH + MIN_STATUS_WIDTH;
-    let mut sources = cx.flows_into(stream);
+    let mut sources = cx.feeds_into(stream);
     let first = sources.next();
     let only_source = if sources.next().is_none() { first } else { None };
-    let filter = only_source.and_then(Flow::label).filter(|text| style.width(text) < rect.w / 2.0);
+    let filter = only_source.and_then(Feed::label).filter(|text| style.width(text) < rect.w / 2.0);
     let (text, tone) = match (tone, &notes) {
         _ if tone == Tone::Fault || lacks_contact => (
             states.iter().find(|text| style.width(text) < rect.w * 0.8).or(states.last()).cloned(),

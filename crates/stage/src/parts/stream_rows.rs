@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{CellKind, Label, Pill, Point, Rect, Scale, StreamRow, TextStyle, Tone};
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::stores::files;
 use windtunnel_query::streams::stream_content;
 
@@ -226,16 +226,16 @@ fn relatives<'a>(
     own: &StreamView<'_>,
     place: &StreamRowPlace,
 ) -> Vec<Sequences<'a>> {
-    let mirrors = || cx.flows.iter().filter(|flow| flow.is_mirror());
-    let origin = mirrors().find(|flow| flow.has_destination(own));
-    let is_mirror_of_same = |flow: &&Flow<'_>| {
-        flow.has_origin(own) || origin.is_some_and(|it| it.origin_entity() == flow.origin_entity())
+    let mirrors = || cx.feeds.iter().filter(|feed| feed.is_mirror());
+    let origin = mirrors().find(|feed| feed.has_destination(own));
+    let is_mirror_of_same = |feed: &&Feed<'_>| {
+        feed.has_origin(own) || origin.is_some_and(|it| it.origin_entity() == feed.origin_entity())
     };
     let mirrors_of_same: Vec<_> = mirrors().filter(is_mirror_of_same).collect();
     let is_relative = |other: &StreamView<'_>| {
         let mut promoted = cx.divergences.iter().filter_map(|it| it.other(own.cluster, own.name));
-        origin.is_some_and(|flow| flow.has_origin(other))
-            || mirrors_of_same.iter().any(|flow| flow.has_destination(other))
+        origin.is_some_and(|feed| feed.has_origin(other))
+            || mirrors_of_same.iter().any(|feed| feed.has_destination(other))
             || promoted.any(|it| (it.cluster, it.name) == (other.cluster, other.name))
     };
     let columns = |it: &StreamRowPlace| (it.rect.w, it.cells_height, it.is_line);

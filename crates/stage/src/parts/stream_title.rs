@@ -13,7 +13,7 @@ use windtunnel_text::count;
 
 use super::context::StageContext;
 use super::fullness::Usage;
-use super::{flow_status, plain};
+use super::{feed_status, plain};
 use crate::layout::StreamRowPlace;
 use crate::layout::labels::{LabelPlacer, fit};
 
@@ -41,7 +41,7 @@ pub(super) fn add(
     }
     let name_end = stream_row.title_end();
     let mut free = gaps_between_arrows(name_end + TEXT_GAP..stream_row.rect.right(), arrow_xs);
-    if let Some((texts, tone)) = flow_status::status_texts(cx, stream) {
+    if let Some((texts, tone)) = feed_status::status_texts(cx, stream) {
         stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
         stream_row.badge = match place.and_then(|it| it.state_line) {
             Some(line) => {
@@ -184,7 +184,7 @@ fn add_inside(
         }
         Some((vec![retention_rule(config).to_owned()], Tone::Muted))
     };
-    let Some((texts, tone)) = flow_status::status_texts(cx, stream).or_else(rule) else { return };
+    let Some((texts, tone)) = feed_status::status_texts(cx, stream).or_else(rule) else { return };
     stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
     let style = TextStyle::Small;
     let line = stream_row.name.moved(Point::new(0.0, LINE_HEIGHT));
@@ -259,8 +259,8 @@ fn sources(cx: StageContext<'_>, stream: &StreamView<'_>, widest: f64) -> Option
         return None;
     }
     let all = count(total as u64, "source");
-    let flows = cx.flows_into(stream);
-    let hidden = flows.filter(|flow| cx.hidden_streams().any(|it| flow.has_origin(it))).count();
+    let feeds = cx.feeds_into(stream);
+    let hidden = feeds.filter(|feed| cx.hidden_streams().any(|it| feed.has_origin(it))).count();
     if hidden == 0 {
         return Some(all);
     }

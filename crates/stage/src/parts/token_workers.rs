@@ -53,7 +53,7 @@ pub(super) fn follow(
         let stream = placed.stream;
         let region = &cx.layout.clusters[stream.cluster];
         let frame = stream_row.rect;
-        let is_origin = cx.flows.iter().any(|flow| flow.has_origin(stream));
+        let is_origin = cx.feeds.iter().any(|feed| feed.has_origin(stream));
         let is_alone = region.folded && region.stream_rows.len() == 1 && !is_origin;
         let mut below = region.cards().filter(|card| card.y > frame.bottom());
         let (Some(card), None) = (below.next(), below.next()) else { continue };

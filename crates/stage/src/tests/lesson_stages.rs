@@ -104,8 +104,8 @@ fn check_names_and_selection(world: &World, size: (f64, f64), case: &str) {
     named.sort();
     assert_eq!(named, streams, "{case}");
     let before = places(&stage);
-    let flows = stage.flows.iter().map(|flow| &flow.entity);
-    for thing in before.iter().map(|(thing, _)| thing).chain(flows) {
+    let feeds = stage.feeds.iter().map(|feed| &feed.entity);
+    for thing in before.iter().map(|(thing, _)| thing).chain(feeds) {
         let pointed =
             Attention { selection: Some(thing), hover: Some(thing), ..Attention::default() };
         let after = build(world, slots, hints(size), pointed);
@@ -238,7 +238,7 @@ fn a_transform_is_named_however_low_the_stage_is() {
     play("lessons/sources.md", |world| {
         for (height, named) in [470.0, 240.0].into_iter().zip(&mut named) {
             let marks =
-                drawn(world, (845.0, height)).flows.into_iter().filter_map(|flow| flow.plate);
+                drawn(world, (845.0, height)).feeds.into_iter().filter_map(|feed| feed.plate);
             let labels = marks.map(|plate| plate.label);
             *named += labels.filter(|label| label.text.ends_with("orders.> → us.orders.>")).count();
         }

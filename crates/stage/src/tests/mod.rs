@@ -1,7 +1,7 @@
 //! The stages of whole worlds. The tests of single parts are beside those.
 
 mod buckets;
-mod flows;
+mod feeds;
 mod gateways;
 mod legend;
 mod lesson_stages;

@@ -30,12 +30,12 @@ const LAST_SEQ: u64 = u64::MAX - 1;
 
 /// A stream, and one from which it copies.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Flow {
+struct Feed {
     copy: StreamKey,
     origin: StreamKey,
 }
 
-/// The messages of a flow that are to be judged, besides those that the copy has passed in this step.
+/// The messages of a feed that are to be judged, besides those that the copy has passed in this step.
 #[derive(Debug, Clone, Default)]
 struct Due {
     /// Their sequences in the origin.
@@ -47,9 +47,9 @@ struct Due {
 /// The state of the search for missed messages.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Misses {
-    due: BTreeMap<Flow, Due>,
+    due: BTreeMap<Feed, Due>,
     /// The sequences that are due again when the servers have handled their queues.
-    queued: BTreeMap<Flow, RangeInclusiveSet<u64>>,
+    queued: BTreeMap<Feed, RangeInclusiveSet<u64>>,
     transit: Transit,
     /// The term of the last entries that each server has appended to each log.
     terms: Arc<BTreeMap<(ProcId, Arc<str>), u64>>,
@@ -123,13 +123,13 @@ impl Misses {
         }
     }
 
-    /// Marks as due all that the copies lack in the flows from or to some streams.
+    /// Marks as due all that the copies lack in the feeds from or to some streams.
     pub(super) fn check_lacking(
         &mut self,
         logs: &StreamLogs,
         is_affected: impl Fn(&StreamKey) -> bool,
     ) {
-        for (copy, origin) in logs.flows() {
+        for (copy, origin) in logs.feeds() {
             if is_affected(copy) || is_affected(origin) {
                 self.due(copy, origin).is_all_lacking = true;
             }
@@ -138,7 +138,7 @@ impl Misses {
 
     /// Marks as due a sequence of an origin, for all its copies.
     pub(super) fn check_in_origin(&mut self, logs: &StreamLogs, stream: &StreamKey, seq: u64) {
-        for (copy, origin) in logs.flows() {
+        for (copy, origin) in logs.feeds() {
             if origin == stream {
                 self.check(copy, origin, seq);
             }
@@ -157,7 +157,7 @@ impl Misses {
     }
 
     fn due(&mut self, copy: &StreamKey, origin: &StreamKey) -> &mut Due {
-        self.due.entry(Flow { copy: copy.clone(), origin: origin.clone() }).or_default()
+        self.due.entry(Feed { copy: copy.clone(), origin: origin.clone() }).or_default()
     }
 
     fn read_delivery_end(&mut self, logs: &StreamLogs, delivery: &Delivery) {
@@ -182,19 +182,19 @@ impl Misses {
         for delivery in self.transit.remove_handled(world) {
             self.read_delivery_end(logs, &delivery);
         }
-        for (flow, seqs) in self.queued.extract_if(.., |flow, _| !flow.has_queued_copies(world)) {
-            self.due.entry(flow).or_default().seqs.extend(seqs);
+        for (feed, seqs) in self.queued.extract_if(.., |feed, _| !feed.has_queued_copies(world)) {
+            self.due.entry(feed).or_default().seqs.extend(seqs);
         }
-        for (flow, mut due) in std::mem::take(&mut self.due) {
-            let has_queued_copies = flow.has_queued_copies(world);
-            let origin_created = logs.get(&flow.origin).map_or(Time::ZERO, |log| log.created);
-            let Some(log) = logs.get_mut(&flow.copy).filter(|log| log.deletion.is_none()) else {
+        for (feed, mut due) in std::mem::take(&mut self.due) {
+            let has_queued_copies = feed.has_queued_copies(world);
+            let origin_created = logs.get(&feed.origin).map_or(Time::ZERO, |log| log.created);
+            let Some(log) = logs.get_mut(&feed.copy).filter(|log| log.deletion.is_none()) else {
                 continue;
             };
             let created = log.created;
-            for copy in log.copies_of(&flow.origin) {
+            for copy in log.copies_of(&feed.origin) {
                 // A server that was away may still have an earlier stream of this name.
-                let own = replicas(world, &flow.copy).filter(|it| it.stream.created() == created);
+                let own = replicas(world, &feed.copy).filter(|it| it.stream.created() == created);
                 let position = copy.position(own, origin_created);
                 due.advance(copy, position);
             }
@@ -203,32 +203,32 @@ impl Misses {
                 placements,
                 transit: &self.transit,
                 has_queued_copies,
-                copy: &flow.copy,
+                copy: &feed.copy,
                 log,
             };
             let mut lacking = RangeInclusiveSet::new();
             for seqs in due.seqs.iter() {
-                let stored = placements.after(&flow.origin, seqs.start().saturating_sub(1));
+                let stored = placements.after(&feed.origin, seqs.start().saturating_sub(1));
                 for (id, message) in stored.take_while(|(id, _)| seqs.contains(&id.seq)) {
                     if judge.update(messages, message) {
                         lacking.insert(id.seq..=id.seq);
                     }
                 }
             }
-            for copy in log.copies_of(&flow.origin) {
+            for copy in log.copies_of(&feed.origin) {
                 for seqs in due.seqs.iter() {
                     copy.lacking.remove(seqs.clone());
                 }
                 copy.lacking.extend(lacking.iter().cloned());
             }
             if has_queued_copies {
-                self.queued.entry(flow).or_default().extend(lacking);
+                self.queued.entry(feed).or_default().extend(lacking);
             }
         }
     }
 }
 
-impl Flow {
+impl Feed {
     /// Returns whether messages for the copy may wait inside a server: in a queue of one that has the copy,
     /// or in the backlog of a frozen replica of the origin, which delivers them before it learns of their
     /// removal.

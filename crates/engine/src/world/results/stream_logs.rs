@@ -91,7 +91,7 @@ impl StreamLogs {
     }
 
     /// Returns each stream that has a mirror or source, with the origin of that.
-    pub(super) fn flows(&self) -> impl Iterator<Item = (&StreamKey, &StreamKey)> {
+    pub(super) fn feeds(&self) -> impl Iterator<Item = (&StreamKey, &StreamKey)> {
         self.copies().filter_map(|(copy, log)| Some((copy, log.origin.as_ref()?)))
     }
 

@@ -3,7 +3,7 @@
 use windtunnel_engine::kernel::LinkSpec;
 use windtunnel_engine::world::{ClientSpec, Role, Topology};
 use windtunnel_events::wire;
-use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::copies::feed::{Feed, FeedState};
 use windtunnel_query::names::Names;
 
 use super::*;
@@ -34,8 +34,8 @@ fn on_gateways(player: &mut Player, line: &str) -> Vec<String> {
 fn no_playground_begins_before_its_mirrors_and_sources_are_connected() {
     for name in ["mirror", "whole-picture", "super-cluster"] {
         let world = playground_world(name);
-        let states: Vec<FlowState> = Flow::all(&world).iter().map(|flow| flow.state).collect();
-        assert!(states.iter().all(|state| *state < FlowState::Starting), "{name}: {states:?}");
+        let states: Vec<FeedState> = Feed::all(&world).iter().map(|feed| feed.state).collect();
+        assert!(states.iter().all(|state| *state < FeedState::Starting), "{name}: {states:?}");
     }
 }
 

@@ -88,8 +88,8 @@ pub(crate) fn labels(model: &ViewModel) -> Vec<(&Label, Rect)> {
         pills.extend(&stream_row.badge);
     }
     pills.extend(stage.links.iter().flat_map(|link| &link.pill));
-    pills.extend(stage.flows.iter().flat_map(|flow| &flow.plate));
-    labels.extend(stage.flows.iter().flat_map(|flow| &flow.count).map(|it| (it, stage.bounds)));
+    pills.extend(stage.feeds.iter().flat_map(|feed| &feed.plate));
+    labels.extend(stage.feeds.iter().flat_map(|feed| &feed.count).map(|it| (it, stage.bounds)));
     pills.extend(model.motion.packets.iter().flat_map(|packet| &packet.tag));
     labels.extend(pills.into_iter().map(|pill| (&pill.label, stage.bounds)));
     labels.retain(|(label, _)| !label.text.is_empty());
@@ -104,7 +104,7 @@ fn countdown_labels(model: &ViewModel, rect: Rect) -> impl Iterator<Item = &Labe
 
 fn cluster_of(entity: &Entity) -> ClusterId {
     match entity {
-        Entity::Stream { cluster, .. } | Entity::Flow { cluster, .. } => *cluster,
+        Entity::Stream { cluster, .. } | Entity::Feed { cluster, .. } => *cluster,
         other => panic!("{other:?} is no stream"),
     }
 }
@@ -133,9 +133,9 @@ pub(super) fn crossings(stage: &Stage) -> Vec<String> {
     let lowest = ClusterId::enumerate(&stage.clusters)
         .max_by(|(_, a), (_, b)| a.rect.y.total_cmp(&b.rect.y));
     let hub = if stage.has_hub { lowest.map(|(id, _)| id) } else { None };
-    for flow in &stage.flows {
-        let own = flow.origin.iter().chain([&flow.entity]).map(cluster_of).chain(hub).collect();
-        lines.push((&flow.path, own, &flow.a11y));
+    for feed in &stage.feeds {
+        let own = feed.origin.iter().chain([&feed.entity]).map(cluster_of).chain(hub).collect();
+        lines.push((&feed.path, own, &feed.a11y));
     }
     for arrow in &stage.arrows {
         let card = stage.place_of(&Entity::App(arrow.app)).unwrap();

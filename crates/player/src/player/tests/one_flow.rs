@@ -22,7 +22,7 @@ const TICK_MS: f64 = 100.0;
 pub(super) fn covered_labels(model: &ViewModel) -> Vec<String> {
     let stage = &model.stage;
     let arrows =
-        stage.flows.iter().map(|it| &it.path).chain(stage.arrows.iter().map(|it| &it.path));
+        stage.feeds.iter().map(|it| &it.path).chain(stage.arrows.iter().map(|it| &it.path));
     let lines: Vec<_> = arrows.chain(stage.links.iter().map(|it| &it.path)).collect();
     let chips: Vec<_> = model.motion.packets.iter().flat_map(|it| &it.chip).collect();
     let mut found = Vec::new();
@@ -112,18 +112,18 @@ fn an_arrow_takes_the_links_of_its_messages() {
     for (from, size) in SPOKES.into_iter().flat_map(|from| SIZES.map(|size| (from, size))) {
         choose(&mut player, "from", from);
         let stage = resized(&mut player, size).stage;
-        assert_eq!(stage.flows.len(), 4, "two mirrors, the aggregate and its filter");
-        for flow in &stage.flows {
-            let (Some(Entity::Stream { cluster: origin, .. }), Entity::Flow { cluster, .. }) =
-                (&flow.origin, &flow.entity)
+        assert_eq!(stage.feeds.len(), 4, "two mirrors, the aggregate and its filter");
+        for feed in &stage.feeds {
+            let (Some(Entity::Stream { cluster: origin, .. }), Entity::Feed { cluster, .. }) =
+                (&feed.origin, &feed.entity)
             else {
-                panic!("{flow:?}");
+                panic!("{feed:?}");
             };
             for link in stage.links.iter().filter(|link| link.kind == LinkLineKind::Leaf) {
                 let spoke = player.world().cluster_of(link.ends[0]).unwrap();
-                let is_taken = flow.path.crosses(&Rect::around(link.path.point(0.5), 1.0));
+                let is_taken = feed.path.crosses(&Rect::around(link.path.point(0.5), 1.0));
                 let is_needed = [*origin, *cluster].contains(&spoke);
-                assert_eq!(is_taken, is_needed, "{size:?}: {}", flow.a11y);
+                assert_eq!(is_taken, is_needed, "{size:?}: {}", feed.a11y);
             }
         }
     }
@@ -178,7 +178,7 @@ fn in_the_overview_a_publish_moves_no_row_and_covers_no_label() {
         player.tick(TICK_MS);
         let model = player.view_model();
         assert_eq!(rows(&model), rows(&before));
-        assert_eq!(model.stage.flows.len(), before.stage.flows.len());
+        assert_eq!(model.stage.feeds.len(), before.stage.feeds.len());
         assert_no_findings(covered_labels(&model));
     }
 }
@@ -191,7 +191,7 @@ fn sources_on_a_phone_has_the_labels_of_its_transforms_and_its_filter() {
         let model = player.view_model();
         assert_no_findings(covered_labels(&model));
         for subject in ["us.orders.>", "eu.orders.>", "asia.orders.>", "*.orders.premium"] {
-            let mut plates = model.stage.flows.iter().flat_map(|flow| &flow.plate);
+            let mut plates = model.stage.feeds.iter().flat_map(|feed| &feed.plate);
             assert!(plates.any(|plate| plate.label.text.ends_with(subject)), "{size:?}: {subject}");
         }
     }

@@ -55,8 +55,8 @@ fn places(stage: &Stage) -> Vec<Vec<String>> {
 /// Returns the arrows from different origins that run on top of each other.
 fn merged_arrows(stage: &Stage) -> Vec<String> {
     let mut found = Vec::new();
-    for (n, one) in stage.flows.iter().enumerate() {
-        for other in stage.flows[..n].iter().filter(|it| it.origin != one.origin) {
+    for (n, one) in stage.feeds.iter().enumerate() {
+        for other in stage.feeds[..n].iter().filter(|it| it.origin != one.origin) {
             let covers = |[a, b]: [_; 2]| {
                 other.path.legs().any(|[c, d]| {
                     let pair = [Rect::between(a, b), Rect::between(c, d)];
@@ -100,7 +100,7 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
             arrows += usize::from(is_member(origin, &source.name.as_str().into()));
         }
     }
-    assert_eq!(stage.flows.len(), arrows);
+    assert_eq!(stage.feeds.len(), arrows);
     if size == PHONE {
         return found;
     }
@@ -124,7 +124,7 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
             _ => {}
         }
     }
-    for arrow in &stage.flows {
+    for arrow in &stage.feeds {
         if is_at_edge(stage, &arrow.path) {
             found.push(format!("{} is at the edge", arrow.a11y));
         }
@@ -157,7 +157,7 @@ fn look_at_all(player: &mut Player, case: &str) -> Vec<String> {
         show(player, "All");
         let stage = player.stage();
         let copies: usize = world.streams().iter().map(|it| it.origins().count()).sum();
-        assert!([0, copies].contains(&stage.flows.len()), "{case}");
+        assert!([0, copies].contains(&stage.feeds.len()), "{case}");
         assert_eq!(stage.stream_rows.len(), world.streams().len());
         assert_eq!(player.playback().shown_flow(), None);
         if size != PHONE {

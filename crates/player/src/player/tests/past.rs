@@ -152,7 +152,7 @@ impl Statements {
         for line in status_lines(world, &entity_of(message), None) {
             let (created, is_final) = match &line.entity {
                 Some(Entity::Consumer { name, .. }) => consumer_state(world, name, message),
-                Some(Entity::Flow { stream, .. }) => copy_state(world, stream, message),
+                Some(Entity::Feed { stream, .. }) => copy_state(world, stream, message),
                 _ => (view.best().unwrap().stream.created(), line.title == "Removed"),
             };
             let key = StatusKey {

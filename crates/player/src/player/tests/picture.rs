@@ -148,9 +148,9 @@ fn in_the_whole_picture_copies_stay_on_their_paths_and_busy_workers_show_it() {
     player.click(order);
     let mut copies = 0;
     for model in play_in_real_time(&mut player, 4.0) {
-        let flows = model.stage.flows.iter().map(|flow| &flow.path);
+        let feeds = model.stage.feeds.iter().map(|feed| &feed.path);
         let links = model.stage.links.iter().map(|link| &link.path);
-        let paths: Vec<_> = flows.chain(links).collect();
+        let paths: Vec<_> = feeds.chain(links).collect();
         let region = |process| player.world().cluster_of(process);
         for packet in model.motion.packets.iter().filter(|it| region(it.from) != region(it.to)) {
             copies += 1;

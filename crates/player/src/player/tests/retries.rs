@@ -5,7 +5,7 @@ use windtunnel_engine::server::{self, SourcingNote};
 use windtunnel_engine::world::faults::{BLACK_HOLE, BLOCK, CUT, PAUSE};
 use windtunnel_engine::world::{Event, Note, SourcingView, Topology};
 use windtunnel_model::Tone;
-use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::copies::feed::{Feed, FeedState};
 use windtunnel_query::outages::retry::Retry;
 use windtunnel_stage::layout::Slots;
 use windtunnel_stage::parts::{Attention, build};
@@ -72,7 +72,7 @@ fn check_recovery(world: &mut World, may_elect: bool, checked: &mut Checked, cas
             assert_eq!(time_of_next(world, |it| is_dial(it, world)), Some(now + left), "{case}");
             checked.links += 1;
         }
-        assert!(may_elect || Flow::all(world).iter().all(|it| !it.state.is_bad()), "{case}");
+        assert!(may_elect || Feed::all(world).iter().all(|it| !it.state.is_bad()), "{case}");
         if let Some(copy) = copy(world) {
             if let Some(Retry::In(left)) = Retry::for_copy(world, &copy) {
                 if next_request.is_none_or(|at| at <= now) {
@@ -170,7 +170,7 @@ fn healed_start_page() -> Player {
 }
 
 fn has_contact(player: &Player) -> bool {
-    Flow::all(player.world())[0].state <= FlowState::CatchingUp
+    Feed::all(player.world())[0].state <= FeedState::CatchingUp
 }
 
 #[test]

@@ -124,7 +124,7 @@ impl Record {
         let message = self.placements.get(stream, id).and_then(|it| self.messages.get(it));
         logs.any(|log| log.deliveries(id).is_some() || log.may_have_forgotten(id))
             || message.is_some_and(|it| it.done_by().iter().any(|(at, _)| *at == stream))
-            || self.stream_logs.flows().any(|(_, origin)| origin == stream)
+            || self.stream_logs.feeds().any(|(_, origin)| origin == stream)
     }
 
     /// Returns the consumers that were still to get a message that its stream has just removed.

@@ -3,7 +3,7 @@
 use super::*;
 
 impl Player {
-    /// Returns the state that the stage shows for the flow into a stream.
+    /// Returns the state that the stage shows for the feed into a stream.
     fn badge(&mut self, stream: &Entity) -> String {
         let stage = self.stage();
         let row = stage.stream_rows.iter().find(|row| row.entity == *stream).unwrap();

@@ -8,7 +8,7 @@ fn a_missing_origin_is_named_and_its_arrow_begins_at_no_stream() {
     player.run_ok("cli-eu-west> nats stream add ALL --source ORDERS --source AIR --defaults");
     player.wait(2);
     let stage = player.stage();
-    let [line, missing] = &stage.flows[..] else { panic!("{:?}", stage.flows) };
+    let [line, missing] = &stage.feeds[..] else { panic!("{:?}", stage.feeds) };
     assert!(line.origin.is_some() && !line.state.is_bad(), "{line:?}");
     let plate = missing.plate.as_ref().unwrap();
     assert_eq!(plate.label.text, "no stream AIR");

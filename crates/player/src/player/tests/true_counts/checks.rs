@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::copies::feed::{Feed, FeedState};
 
 use super::publishes::{Knowledge, MessageId};
 use super::recount::{Place, Recount};
@@ -41,7 +41,7 @@ impl<'a> Comparison<'a> {
         self.check_lost()?;
         self.check_stored_twice()?;
         self.check_counted_misses()?;
-        self.check_flows()
+        self.check_feeds()
     }
 
     /// Returns the misses of the results, except of messages that their publishers may try again.
@@ -177,17 +177,17 @@ impl<'a> Comparison<'a> {
     }
 
     /// Checks that each message that a mirror or source lacks can still be copied or is missed, and that a
-    /// flow is up to date only if it lacks none.
-    fn check_flows(&self) -> Result<(), String> {
+    /// feed is up to date only if it lacks none.
+    fn check_feeds(&self) -> Result<(), String> {
         // A message that is gone counts once, under the most severe of these.
         let gone = [Count::Lost, Count::RemovedUnread, Count::Undone, Count::Missed];
         let counted: BTreeSet<MessageId> =
             gone.into_iter().flat_map(|it| self.listed(it)).collect();
-        let mut flows = Flow::all(self.world).into_iter();
+        let mut feeds = Feed::all(self.world).into_iter();
         for copy in self.world.streams() {
             let config = copy.config().unwrap();
             for source in config.mirror.iter().chain(&config.sources) {
-                let state = flows.next().unwrap().state;
+                let state = feeds.next().unwrap().state;
                 let Some(jetstream) = self.world.origin_jetstream(copy.cluster, source) else {
                     continue;
                 };
@@ -227,7 +227,7 @@ impl<'a> Comparison<'a> {
         &self,
         places: &[&Place],
         copy: &StreamView<'_>,
-        state: FlowState,
+        state: FeedState,
         is_counted: bool,
     ) -> Result<(), &'static str> {
         let Place { stream, id, message, .. } = places[0];
@@ -252,7 +252,7 @@ impl<'a> Comparison<'a> {
         let is_at_leader = origin
             .and_then(StreamView::best)
             .is_some_and(|best| places.iter().any(|it| it.is_in(best)));
-        if state == FlowState::InStep && (is_at_leader || !is_in_origin) {
+        if state == FeedState::InStep && (is_at_leader || !is_in_origin) {
             return Err("but is up to date");
         }
         Ok(())

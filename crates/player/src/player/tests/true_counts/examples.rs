@@ -61,7 +61,7 @@ fn a_mirror_that_is_created_again_misses_nothing_that_it_copies_again() {
         "cli> nats stream purge ORDERS -f",
     ]);
     assert_eq!(player.world().results().count(Count::Missed), 0);
-    assert_eq!(Flow::all(player.world())[0].state, FlowState::InStep);
+    assert_eq!(Feed::all(player.world())[0].state, FeedState::InStep);
     check(player.world());
 }
 

@@ -14,7 +14,7 @@ use windtunnel_console::console_for;
 use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
 use windtunnel_lesson::playground::{self, PublishedPlayground};
-use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::copies::feed::{Feed, FeedState};
 
 use super::past::choose;
 use super::random_controls::Visitor;
@@ -186,12 +186,12 @@ impl Visit {
 fn recover(world: &mut World) {
     world.apply_input(&Input::HealAll);
     let end = world.now() + MAX_RECOVERY;
-    let is_recovering = |flow: &Flow<'_>| {
-        !matches!(flow.state, FlowState::InStep | FlowState::Incomplete | FlowState::Orphaned)
+    let is_recovering = |feed: &Feed<'_>| {
+        !matches!(feed.state, FeedState::InStep | FeedState::Incomplete | FeedState::Orphaned)
     };
     loop {
         world.run_until(world.now() + Span::secs(3));
-        if world.now() >= end || !Flow::all(world).iter().any(is_recovering) {
+        if world.now() >= end || !Feed::all(world).iter().any(is_recovering) {
             return;
         }
     }
@@ -218,9 +218,9 @@ fn check_page(player: &mut Player) -> Result<(), String> {
         let config = copy.config().unwrap();
         let sources: Vec<_> = config.mirror.iter().chain(&config.sources).collect();
         let is_diagnosed = sources.iter().any(|it| diagnose_source(&world, &copy, it).is_some());
-        let is_incomplete = stage.flows.iter().any(|flow| {
-            flow.state == FlowState::Incomplete
-                && matches!(&flow.entity, Entity::Flow { cluster, stream, .. }
+        let is_incomplete = stage.feeds.iter().any(|feed| {
+            feed.state == FeedState::Incomplete
+                && matches!(&feed.entity, Entity::Feed { cluster, stream, .. }
                     if *cluster == copy.cluster && stream == copy.name)
         });
         if is_incomplete && !is_diagnosed {

@@ -3,7 +3,7 @@
 use windtunnel_engine::client::{Call, Draft};
 use windtunnel_engine::world::faults::CUT;
 use windtunnel_model::{CellKind, Tone};
-use windtunnel_query::copies::flow::FlowState;
+use windtunnel_query::copies::feed::FeedState;
 
 use super::*;
 
@@ -16,7 +16,7 @@ fn publish(scene: &mut Scene) {
 }
 
 fn mirror() -> Entity {
-    Entity::Flow { cluster: EU, stream: "ORDERS".into(), source: 0 }
+    Entity::Feed { cluster: EU, stream: "ORDERS".into(), source: 0 }
 }
 
 /// Returns the row of ORDERS in a region: the origin in us-east, or its mirror in eu-west.
@@ -30,20 +30,20 @@ fn a_mirror_is_a_line_from_its_origin_that_says_how_it_is() {
     let mut scene = Scene::playground("mirror");
     publish(&mut scene);
     let stage = scene.stage();
-    let [line] = &stage.flows[..] else { panic!("{:?}", stage.flows) };
-    assert_eq!((line.entity.clone(), line.state), (mirror(), FlowState::InStep));
+    let [line] = &stage.feeds[..] else { panic!("{:?}", stage.feeds) };
+    assert_eq!((line.entity.clone(), line.state), (mirror(), FeedState::InStep));
     let [origin, copy] = [US, EU].map(|region| orders_in(&mut scene, region).rect);
     assert_eq!((line.path.point(0.0).y, line.path.point(1.0).y), (origin.bottom(), copy.y));
     assert_eq!(line.a11y, "mirror ORDERS in eu-west of ORDERS in us-east: up to date");
 }
 
 #[test]
-fn a_flow_stands_out_when_it_or_its_origin_is_selected() {
+fn a_feed_stands_out_when_it_or_its_origin_is_selected() {
     let mut scene = Scene::playground("mirror");
     scene.select(mirror());
-    assert!(scene.stage().flows[0].selected);
+    assert!(scene.stage().feeds[0].selected);
     scene.select(stream_in(US, "ORDERS"));
-    assert!(scene.stage().flows[0].highlighted);
+    assert!(scene.stage().feeds[0].highlighted);
 }
 
 #[test]
@@ -52,12 +52,12 @@ fn a_mirror_that_is_cut_off_is_stalled_at_first_and_unreachable_later() {
     publish(&mut scene);
     scene.apply(CUT.between("us-east", "eu-west"));
     scene.wait(5);
-    assert_eq!(scene.stage().flows[0].state, FlowState::Stalled);
+    assert_eq!(scene.stage().feeds[0].state, FeedState::Stalled);
     let badge = orders_in(&mut scene, EU).badge.unwrap();
     assert_eq!(badge.label.tone, Tone::Deliver, "a readable copy is not a fault");
     assert_contains(&scene.stage().summary, "no contact");
     scene.wait(50);
-    assert_eq!(scene.stage().flows[0].state, FlowState::Unreachable);
+    assert_eq!(scene.stage().feeds[0].state, FeedState::Unreachable);
 }
 
 #[test]
@@ -97,9 +97,9 @@ fn badges_are_on_their_stream_rows_and_nothing_is_written_over_anything() {
 #[test]
 fn too_many_arrows_are_reduced_to_those_of_the_selection() {
     let mut scene = Scene::playground("whole-picture");
-    assert_eq!(scene.stage().flows.len(), 0, "not even that within analytics");
+    assert_eq!(scene.stage().feeds.len(), 0, "not even that within analytics");
     scene.select(stream_in(US, "ORDERS"));
     let orders = Some(stream_in(US, "ORDERS"));
-    let arrows = scene.stage().flows.iter().filter(|line| line.origin == orders).count();
+    let arrows = scene.stage().feeds.iter().filter(|line| line.origin == orders).count();
     assert_eq!(arrows, 3, "two mirrors and the aggregate");
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_query::Entity;
-use windtunnel_query::copies::flow::FlowState;
+use windtunnel_query::copies::feed::FeedState;
 
 use super::geometry::{Label, Pill};
 use super::palette::Tone;
@@ -13,7 +13,7 @@ use super::path::Path;
 
 /// The line from a stream to its mirror, or to a stream that has it as a source: right angles and a tip.
 #[derive(Debug, Clone, PartialEq)]
-pub struct FlowLine {
+pub struct FeedLine {
     /// What a click on it selects.
     pub entity: Entity,
     /// The stream at its start; none if that does not exist.
@@ -23,7 +23,7 @@ pub struct FlowLine {
     /// The path of the line.
     pub path: Path,
     /// Its state.
-    pub state: FlowState,
+    pub state: FeedState,
     /// True if no working link leads from its origin to it, even if its state does not show that yet.
     pub is_cut_off: bool,
     /// The label with its filter or transform.
@@ -76,16 +76,16 @@ pub struct CopyPath {
 impl Tone {
     /// Returns the colour of a copy's state. One without contact is still readable, so that is only a
     /// warning.
-    pub const fn for_flow(state: FlowState) -> Self {
+    pub const fn for_feed(state: FeedState) -> Self {
         match state {
-            FlowState::InStep => Self::Ack,
-            FlowState::Incomplete
-            | FlowState::Stuck
-            | FlowState::Waiting
-            | FlowState::Stalled
-            | FlowState::Unreachable => Self::Deliver,
-            FlowState::CatchingUp | FlowState::Starting | FlowState::Resuming => Self::Muted,
-            FlowState::Superseded | FlowState::Orphaned | FlowState::Leaderless => Self::Fault,
+            FeedState::InStep => Self::Ack,
+            FeedState::Incomplete
+            | FeedState::Stuck
+            | FeedState::Waiting
+            | FeedState::Stalled
+            | FeedState::Unreachable => Self::Deliver,
+            FeedState::CatchingUp | FeedState::Starting | FeedState::Resuming => Self::Muted,
+            FeedState::Superseded | FeedState::Orphaned | FeedState::Leaderless => Self::Fault,
         }
     }
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_events::related::Related;
 use windtunnel_model::{
-    Anchor, CopyPath, FlowLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Tone,
+    Anchor, CopyPath, FeedLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Tone,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::copies::flow::{Flow, FlowState};
+use windtunnel_query::copies::feed::{Feed, FeedState};
 use windtunnel_text::grouped;
 
 use super::context::StageContext;
@@ -47,23 +47,23 @@ pub(super) fn draw(
     router: &mut Router,
     tracks: &mut Option<Tracks<'_>>,
     stage: &Stage,
-) -> Vec<FlowLine> {
+) -> Vec<FeedLine> {
     let end = |cluster: ClusterId, name: &str| End::find(cx, stage, cluster, name);
-    let is_in_focus = |flow| touches_focus(cx.selected, flow) || touches_focus(cx.hovered, flow);
+    let is_in_focus = |feed| touches_focus(cx.selected, feed) || touches_focus(cx.hovered, feed);
     let mut arrows = Vec::new();
-    for flow in cx.flows {
-        let Some(to) = end(flow.cluster, flow.stream) else { continue };
-        let from = flow.origin_cluster.and_then(|cluster| end(cluster, &flow.source.name));
-        if from.is_none() && cx.hidden_streams().any(|stream| flow.has_origin(stream)) {
+    for feed in cx.feeds {
+        let Some(to) = end(feed.cluster, feed.stream) else { continue };
+        let from = feed.origin_cluster.and_then(|cluster| end(cluster, &feed.source.name));
+        if from.is_none() && cx.hidden_streams().any(|stream| feed.has_origin(stream)) {
             continue;
         }
         let joins_lines = to.place.is_line || from.is_some_and(|it| it.place.is_line);
-        arrows.push((flow, from, to, joins_lines));
+        arrows.push((feed, from, to, joins_lines));
     }
     let has_lines = arrows.iter().any(|(.., joins_lines)| *joins_lines);
     if arrows.len() > if has_lines { MAX_ALWAYS_DRAWN } else { MAX_ARROWS } {
-        arrows.retain(|(flow, ..)| {
-            is_in_focus(flow) || (cx.attention.pins_lit && carries_lit(cx, flow))
+        arrows.retain(|(feed, ..)| {
+            is_in_focus(feed) || (cx.attention.pins_lit && carries_lit(cx, feed))
         });
         arrows.truncate(MAX_ARROWS);
     }
@@ -73,10 +73,10 @@ pub(super) fn draw(
         }
     }
     let mut lines = Vec::new();
-    for (flow, from, to, joins_lines) in arrows {
-        lines.push(FlowLine {
-            entity: flow.entity(),
-            origin: from.and(flow.origin_entity()),
+    for (feed, from, to, joins_lines) in arrows {
+        lines.push(FeedLine {
+            entity: feed.entity(),
+            origin: from.and(feed.origin_entity()),
             path: match from {
                 Some(from) => {
                     let on_track = tracks.as_mut().and_then(|it| {
@@ -87,18 +87,18 @@ pub(super) fn draw(
                 None => stub(router, to),
             },
             joins_lines,
-            state: flow.state,
-            is_cut_off: flow.is_cut_off(cx.world()),
+            state: feed.state,
+            is_cut_off: feed.is_cut_off(cx.world()),
             plate: None,
             count: None,
-            selected: cx.selected.is_focus(&flow.entity()),
-            highlighted: is_in_focus(flow) || carries_lit(cx, flow),
-            a11y: flow.a11y(cx.world()),
+            selected: cx.selected.is_focus(&feed.entity()),
+            highlighted: is_in_focus(feed) || carries_lit(cx, feed),
+            a11y: feed.a11y(cx.world()),
         });
     }
     if stage.has_hub {
         // Where arrows share a link, a working one lies on top, because that link does carry messages.
-        lines.sort_by_key(|line| !line.is_cut_off && line.state <= FlowState::CatchingUp);
+        lines.sort_by_key(|line| !line.is_cut_off && line.state <= FeedState::CatchingUp);
     }
     lines
 }
@@ -166,23 +166,23 @@ fn lead_out_of(panel: Rect, ports: &mut [Port]) {
 
 /// Returns the way of the copies into each stream that is shown.
 pub(super) fn copy_paths(cx: StageContext<'_>, stage: &Stage) -> Vec<CopyPath> {
-    let copy_path = |flow: &Flow<'_>| {
-        cx.stream_row(flow.cluster, flow.stream)?;
-        let origin = flow.origin_entity()?;
-        let arrow = stage.flows.iter().find(|line| line.entity == flow.entity());
+    let copy_path = |feed: &Feed<'_>| {
+        cx.stream_row(feed.cluster, feed.stream)?;
+        let origin = feed.origin_entity()?;
+        let arrow = stage.feeds.iter().find(|line| line.entity == feed.entity());
         let path = arrow.map(|line| line.path.clone());
         let in_hub = cx
             .layout
             .hub()
             .zip(arrow)
             .and_then(|(hub, line)| line.path.time_of_bend_in(&hub.panel));
-        let has_room = flow.origin_cluster == Some(flow.cluster)
+        let has_room = feed.origin_cluster == Some(feed.cluster)
             && arrow.is_some_and(|line| line.plate.is_none() && !line.joins_lines);
-        let consumer = Arc::clone(flow.view?.consumer()?);
+        let consumer = Arc::clone(feed.view?.consumer()?);
         let midway = in_hub.unwrap_or(0.5);
-        Some(CopyPath { consumer, origin, to: flow.cluster, path, midway, is_brief: !has_room })
+        Some(CopyPath { consumer, origin, to: feed.cluster, path, midway, is_brief: !has_room })
     };
-    cx.flows.iter().filter_map(copy_path).collect()
+    cx.feeds.iter().filter_map(copy_path).collect()
 }
 
 /// Returns the short arrow into a stream whose origin does not exist.
@@ -253,23 +253,23 @@ fn beside_title(place: &StreamRowPlace, stream_row: &StreamRow, x: f64) -> f64 {
 }
 
 /// Labels arrows with their filters and transforms, each beside a stretch that it shares with no other arrow.
-pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FlowLine]) {
+pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FeedLine]) {
     for n in 0..lines.len() {
-        let Some(flow) = cx.flows.iter().find(|flow| flow.entity() == lines[n].entity) else {
+        let Some(feed) = cx.feeds.iter().find(|feed| feed.entity() == lines[n].entity) else {
             continue;
         };
         // A collapsed stream with a single source shows the filter inside its line.
         let is_shown_in_line = cx
-            .stream_row(flow.cluster, flow.stream)
-            .is_some_and(|(stream, place)| place.is_line && cx.flows_into(stream).count() == 1);
+            .stream_row(feed.cluster, feed.stream)
+            .is_some_and(|(stream, place)| place.is_line && cx.feeds_into(stream).count() == 1);
         // Arrows between collapsed streams run together, where a label would belong to none of them.
         // They also pass other regions, so a highlight alone does not say whose label it is.
         if is_shown_in_line || (lines[n].joins_lines && !lines[n].selected) {
             continue;
         }
-        let Some(text) = flow.label() else { continue };
-        let tone = if flow.state == FlowState::Orphaned { Tone::Fault } else { Tone::Text };
-        if let Some(pill) = below_slim_spoke(cx, flow, lines, tone)
+        let Some(text) = feed.label() else { continue };
+        let tone = if feed.state == FeedState::Orphaned { Tone::Fault } else { Tone::Text };
+        if let Some(pill) = below_slim_spoke(cx, feed, lines, tone)
             && placer.try_take(pill.rect)
         {
             lines[n].plate = Some(pill);
@@ -277,7 +277,7 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
         }
         let spots = spots(cx, lines, n);
         let shortened = [150.0, 100.0].map(|width| fit(&text, TextStyle::SmallMono, width));
-        let mut texts = std::iter::once(text).chain(flow.brief_label()).chain(shortened);
+        let mut texts = std::iter::once(text).chain(feed.brief_label()).chain(shortened);
         lines[n].plate = texts.find_map(|text| {
             let pill = plate(Point::default(), &text, tone);
             spots.iter().map(|spot| spot.place(&pill)).find(|pill| placer.try_take(pill.rect))
@@ -289,12 +289,12 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
 /// without a margin, because it has to fit between two links.
 fn below_slim_spoke(
     cx: StageContext<'_>,
-    flow: &Flow<'_>,
-    lines: &[FlowLine],
+    feed: &Feed<'_>,
+    lines: &[FeedLine],
     tone: Tone,
 ) -> Option<Pill> {
-    let cluster = flow.origin_cluster?;
-    if !cx.is_slim(cluster) || cluster == flow.cluster {
+    let cluster = feed.origin_cluster?;
+    if !cx.is_slim(cluster) || cluster == feed.cluster {
         return None;
     }
     let spoke = cx.layout.cluster(cluster)?;
@@ -305,7 +305,7 @@ fn below_slim_spoke(
     let style = TextStyle::SmallMono;
     let at = Point::new(link.x - OBSTACLE_DISTANCE, link.y + 13.0);
     let room = at.x.min(spoke.panel.w - OBSTACLE_DISTANCE);
-    let text = fit(&flow.brief_label().or_else(|| flow.label())?, style, room);
+    let text = fit(&feed.brief_label().or_else(|| feed.label())?, style, room);
     let label = Label::new(text, at, style, tone).anchored(Anchor::End);
     Some(Pill { rect: label.rect(), label })
 }
@@ -327,7 +327,7 @@ impl Spot {
 
 /// Returns the places for the label of the arrow at `index`, the best first: beside its vertical legs,
 /// preferably between regions, and then above or below its horizontal legs.
-fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
+fn spots(cx: StageContext<'_>, lines: &[FeedLine], index: usize) -> Vec<Spot> {
     let is_shared = |at: Point| {
         let mut others = lines.iter().enumerate().filter(|(n, _)| *n != index);
         others.any(|(_, other)| other.path.crosses(&Rect::around(at, 1.0)))
@@ -368,14 +368,14 @@ fn spots(cx: StageContext<'_>, lines: &[FlowLine], index: usize) -> Vec<Spot> {
 }
 
 /// Adds the numbers of messages that a filter takes and leaves out: below its label, or across the arrow.
-pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FlowLine]) {
+pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: &mut [FeedLine]) {
     if cx.follows_one_flow() {
         return;
     }
     for line in lines {
-        let flow = cx.flows.iter().find(|flow| flow.entity() == line.entity);
+        let feed = cx.feeds.iter().find(|feed| feed.entity() == line.entity);
         let (Some(text), Some(plate)) =
-            (flow.and_then(|flow| match_count_text(cx, flow)), &line.plate)
+            (feed.and_then(|feed| match_count_text(cx, feed)), &line.plate)
         else {
             continue;
         };
@@ -397,10 +397,10 @@ pub(super) fn add_counts(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
     }
 }
 
-/// Returns a text that counts the origin's messages that a flow's filter takes; none if it takes all.
-fn match_count_text(cx: StageContext<'_>, flow: &Flow<'_>) -> Option<String> {
-    let origin = flow.origin_content(cx.streams)?.store();
-    let matched = origin.pending_of_any(&flow.view?.sourcing.filters(), 0);
+/// Returns a text that counts the origin's messages that a feed's filter takes; none if it takes all.
+fn match_count_text(cx: StageContext<'_>, feed: &Feed<'_>) -> Option<String> {
+    let origin = feed.origin_content(cx.streams)?.store();
+    let matched = origin.pending_of_any(&feed.view?.sourcing.filters(), 0);
     if matched >= origin.len() {
         return None;
     }
@@ -408,17 +408,17 @@ fn match_count_text(cx: StageContext<'_>, flow: &Flow<'_>) -> Option<String> {
     Some(format!("now matches {} of {}", grouped(matched), grouped(origin.len())))
 }
 
-/// Returns whether a flow, or the stream at one of its ends, is the focus of `things`.
-fn touches_focus(things: &Related, flow: &Flow<'_>) -> bool {
-    let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
-    [Some(flow.entity()), Some(stream), flow.origin_entity()]
+/// Returns whether a feed, or the stream at one of its ends, is the focus of `things`.
+fn touches_focus(things: &Related, feed: &Feed<'_>) -> bool {
+    let stream = Entity::Stream { cluster: feed.cluster, name: Arc::clone(feed.stream) };
+    [Some(feed.entity()), Some(stream), feed.origin_entity()]
         .iter()
         .flatten()
         .any(|end| things.is_focus(end))
 }
 
-/// Returns whether a flow's origin has a copy of the message that the user looks at.
-fn carries_lit(cx: StageContext<'_>, flow: &Flow<'_>) -> bool {
-    flow.origin_cluster
-        .is_some_and(|cluster| cx.lit_in(cluster, &flow.source.name).next().is_some())
+/// Returns whether a feed's origin has a copy of the message that the user looks at.
+fn carries_lit(cx: StageContext<'_>, feed: &Feed<'_>) -> bool {
+    feed.origin_cluster
+        .is_some_and(|cluster| cx.lit_in(cluster, &feed.source.name).next().is_some())
 }

@@ -1,4 +1,4 @@
-//! The flows between streams: mirrors and sources with their origins, their state, and the messages that they
+//! The feeds between streams: mirrors and sources with their origins, their state, and the messages that they
 //! keep although the origin removed them.
 
 use std::sync::Arc;
@@ -21,9 +21,9 @@ use crate::streams::stream_content::{self, StoredMessage};
 /// The number of newest messages that are compared with the origin's.
 const MAX_COMPARED: usize = 1_000;
 
-/// The state of a flow, from best to worst.
+/// The state of a feed, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum FlowState {
+pub enum FeedState {
     /// It has every message of its origin.
     InStep,
     /// It follows its origin, but has missed some messages for good.
@@ -50,7 +50,7 @@ pub enum FlowState {
     Leaderless,
 }
 
-impl FlowState {
+impl FeedState {
     /// Returns the state's label, in a word or two.
     pub const fn word(self) -> &'static str {
         match self {
@@ -118,7 +118,7 @@ impl FlowState {
 
 /// A mirror or source, with its origin.
 #[derive(Debug, Clone)]
-pub struct Flow<'a> {
+pub struct Feed<'a> {
     /// The receiving stream's cluster.
     pub cluster: ClusterId,
     /// The receiving stream's name.
@@ -134,8 +134,8 @@ pub struct Flow<'a> {
     /// The state at the receiving stream's leader, if it has one.
     pub view: Option<SourcingView<'a>>,
     /// How the copying is going.
-    pub state: FlowState,
-    /// The next attempt, in the state [`FlowState::Waiting`].
+    pub state: FeedState,
+    /// The next attempt, in the state [`FeedState::Waiting`].
     pub retry: Option<Retry>,
     /// The number of the origin's messages that the receiving stream has missed for good.
     pub missed: u64,
@@ -144,17 +144,17 @@ pub struct Flow<'a> {
     log: Option<&'a CopyLog>,
 }
 
-impl<'a> Flow<'a> {
-    /// Returns all flows, ordered by the receiving stream's cluster and name.
+impl<'a> Feed<'a> {
+    /// Returns all feeds, ordered by the receiving stream's cluster and name.
     pub fn all(world: &'a World) -> Vec<Self> {
         Self::among(world, &world.streams())
     }
 
-    /// Returns all flows like [`Self::all`], for a caller that has the world's `streams` already.
+    /// Returns all feeds like [`Self::all`], for a caller that has the world's `streams` already.
     pub fn among(world: &'a World, streams: &[StreamView<'a>]) -> Vec<Self> {
-        let mut flows = Vec::new();
+        let mut feeds = Vec::new();
         if streams.iter().all(|stream| stream.origins().next().is_none()) {
-            return flows;
+            return feeds;
         }
         let sourcings = world.sourcings();
         let mut promoted = Promoted::all(world, streams);
@@ -166,12 +166,12 @@ impl<'a> Flow<'a> {
             let leader = stream.leader();
             for (number, (kind, source)) in mirror.chain(sources).enumerate() {
                 let id = source_id(source);
-                let is_this_flow = |view: &&SourcingView<'_>| {
+                let is_this_feed = |view: &&SourcingView<'_>| {
                     (view.cluster, view.stream) == (stream.cluster, stream.name)
                         && Some(view.server) == leader
                         && **view.sourcing.id() == *id
                 };
-                let view = sourcings.iter().find(is_this_flow).copied();
+                let view = sourcings.iter().find(is_this_feed).copied();
                 let origin = origin_of(world, streams, stream.cluster, source);
                 let missed = world.missed_from(&stream.key(), source);
                 let retry = view.and_then(|view| Retry::for_copy(world, &view));
@@ -179,28 +179,28 @@ impl<'a> Flow<'a> {
                 let is_held_up = log.is_some_and(|log| log.rejected.is_some());
                 // Corrects the receiver's own state with facts that it notices late, or never.
                 let state = match (state(world, view.as_ref(), leader.is_some()), origin) {
-                    (FlowState::Leaderless, _) => FlowState::Leaderless,
-                    (_, None) => FlowState::Orphaned,
-                    _ if retry.is_some() => FlowState::Waiting,
-                    (FlowState::InStep, Some(origin)) if origin.leader().is_none() => {
-                        FlowState::Stalled
+                    (FeedState::Leaderless, _) => FeedState::Leaderless,
+                    (_, None) => FeedState::Orphaned,
+                    _ if retry.is_some() => FeedState::Waiting,
+                    (FeedState::InStep, Some(origin)) if origin.leader().is_none() => {
+                        FeedState::Stalled
                     }
                     (
-                        FlowState::InStep | FlowState::CatchingUp | FlowState::Resuming,
+                        FeedState::InStep | FeedState::CatchingUp | FeedState::Resuming,
                         Some(origin),
-                    ) if !world.are_joined(origin.cluster, stream.cluster) => FlowState::Stalled,
-                    (FlowState::InStep, Some(origin))
+                    ) if !world.are_joined(origin.cluster, stream.cluster) => FeedState::Stalled,
+                    (FeedState::InStep, Some(origin))
                         if is_superseded(world, &promoted, stream, origin) =>
                     {
-                        FlowState::Superseded
+                        FeedState::Superseded
                     }
-                    (FlowState::InStep, _) if missed > 0 => FlowState::Incomplete,
-                    (FlowState::CatchingUp, _) if is_held_up && kind == SourcingKind::Mirror => {
-                        FlowState::Stuck
+                    (FeedState::InStep, _) if missed > 0 => FeedState::Incomplete,
+                    (FeedState::CatchingUp, _) if is_held_up && kind == SourcingKind::Mirror => {
+                        FeedState::Stuck
                     }
                     (state, _) => state,
                 };
-                flows.push(Self {
+                feeds.push(Self {
                     cluster: stream.cluster,
                     stream: stream.name,
                     number,
@@ -216,17 +216,17 @@ impl<'a> Flow<'a> {
                 });
             }
         }
-        flows
+        feeds
     }
 
-    /// Returns the flow of an entity.
+    /// Returns the feed of an entity.
     pub fn find(world: &'a World, entity: &Entity) -> Option<Self> {
-        Self::all(world).into_iter().find(|flow| flow.entity() == *entity)
+        Self::all(world).into_iter().find(|feed| feed.entity() == *entity)
     }
 
     /// Returns its entity on the page.
     pub fn entity(&self) -> Entity {
-        Entity::Flow { cluster: self.cluster, stream: Arc::clone(self.stream), source: self.number }
+        Entity::Feed { cluster: self.cluster, stream: Arc::clone(self.stream), source: self.number }
     }
 
     /// Returns the origin's entity, if a cluster has its domain.
@@ -276,7 +276,7 @@ impl<'a> Flow<'a> {
 
     /// Returns the label of its arrow: its filter or transform, or that its origin is missing.
     pub fn label(&self) -> Option<String> {
-        if self.state == FlowState::Orphaned {
+        if self.state == FeedState::Orphaned {
             return Some(format!("no stream {}", self.origin()));
         }
         match self.describe_filter() {
@@ -288,7 +288,7 @@ impl<'a> Flow<'a> {
     /// Returns a shorter label for a single transform, with only its destination: "→ us.orders.>".
     pub fn brief_label(&self) -> Option<String> {
         let [transform] = self.source.subject_transforms.as_slice() else { return None };
-        if self.state == FlowState::Orphaned || transform.dest.is_empty() {
+        if self.state == FeedState::Orphaned || transform.dest.is_empty() {
             return None;
         }
         Some(format!("→ {}", transform.dest))
@@ -301,12 +301,12 @@ impl<'a> Flow<'a> {
             && transforms.iter().all(|transform| transform.dest.is_empty())
     }
 
-    /// Returns whether `stream` is the flow's destination.
+    /// Returns whether `stream` is the feed's destination.
     pub fn has_destination(&self, stream: &StreamView<'_>) -> bool {
         (self.cluster, self.stream) == (stream.cluster, stream.name)
     }
 
-    /// Returns whether `stream` is the flow's origin.
+    /// Returns whether `stream` is the feed's origin.
     pub fn has_origin(&self, stream: &StreamView<'_>) -> bool {
         self.origin_cluster == Some(stream.cluster) && *self.source.name == **stream.name
     }
@@ -342,7 +342,7 @@ impl<'a> Flow<'a> {
         let mut texts = self.lag();
         // Without contact, the true lag is known only to the simulator. A client would be told another.
         let reported = self.view.map_or(behind, |view| view.sourcing.lag());
-        let lacks_contact = matches!(self.state, FlowState::Stalled | FlowState::Unreachable);
+        let lacks_contact = matches!(self.state, FeedState::Stalled | FeedState::Unreachable);
         if lacks_contact && self.retry.is_none() && reported < behind {
             let both = format!("{} behind, but reports {}", grouped(behind), grouped(reported));
             texts.splice(..0, [format!("{} · {both}", self.state.word()), both]);
@@ -350,7 +350,7 @@ impl<'a> Flow<'a> {
         texts
     }
 
-    /// Describes the flow for screen readers.
+    /// Describes the feed for screen readers.
     pub fn a11y(&self, world: &World) -> String {
         let place = |cluster| world.past().region(cluster).map(|region| format!(" in {region}"));
         let own_place = place(self.cluster).unwrap_or_default();
@@ -406,20 +406,20 @@ fn is_superseded(
     pairs.any(|pair| !pair.feeds(world, stream))
 }
 
-fn state(world: &World, view: Option<&SourcingView<'_>>, has_leader: bool) -> FlowState {
+fn state(world: &World, view: Option<&SourcingView<'_>>, has_leader: bool) -> FeedState {
     let Some(view) = view else {
         // A leader that has just been elected has not started yet.
-        return if has_leader { FlowState::Starting } else { FlowState::Leaderless };
+        return if has_leader { FeedState::Starting } else { FeedState::Leaderless };
     };
     let is_following = matches!(view.sourcing.phase(), Phase::Following { .. });
     let has_had_contact = view.sourcing.heard_at().is_some();
     match (is_following, has_had_contact && view.is_silent(world)) {
-        (false, _) if view.sourcing.fails() > 0 => FlowState::Unreachable,
-        (_, true) => FlowState::Stalled,
-        (true, false) if view.behind == 0 => FlowState::InStep,
-        (true, false) => FlowState::CatchingUp,
-        (false, false) if has_had_contact => FlowState::Resuming,
-        (false, false) => FlowState::Starting,
+        (false, _) if view.sourcing.fails() > 0 => FeedState::Unreachable,
+        (_, true) => FeedState::Stalled,
+        (true, false) if view.behind == 0 => FeedState::InStep,
+        (true, false) => FeedState::CatchingUp,
+        (false, false) if has_had_contact => FeedState::Resuming,
+        (false, false) => FeedState::Starting,
     }
 }
 
@@ -435,12 +435,12 @@ pub fn lag_while_waiting(retry: Retry, behind: u64) -> Vec<String> {
 }
 
 /// Describes a state with the lag, in texts of several lengths, the longest first.
-pub fn lag(state: FlowState, behind: u64) -> Vec<String> {
+pub fn lag(state: FeedState, behind: u64) -> Vec<String> {
     let word = state.word().to_owned();
     let lacks = format!("{} behind", grouped(behind));
     match state {
-        FlowState::CatchingUp if behind > 0 => vec![lacks],
-        FlowState::Resuming | FlowState::Stuck | FlowState::Stalled | FlowState::Unreachable
+        FeedState::CatchingUp if behind > 0 => vec![lacks],
+        FeedState::Resuming | FeedState::Stuck | FeedState::Stalled | FeedState::Unreachable
             if behind > 0 =>
         {
             vec![format!("{word} · {lacks}"), word]

@@ -1,4 +1,4 @@
-//! The flow into a stream from one of its origins: its progress, its consumer, and the messages it keeps
+//! The feed into a stream from one of its origins: its progress, its consumer, and the messages it keeps
 //! although the origin removed them.
 
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use windtunnel_engine::jetstream::sourcing::{Phase, SourcingKind};
 use windtunnel_engine::nats::api::to_json_text;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::copies::flow::Flow;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::format::age;
 use windtunnel_query::names::Names;
 use windtunnel_query::streams::stream_content::StoredMessage;
@@ -24,86 +24,86 @@ const NOT_REPLICATED: &str = "Removals are not copied. A message that is removed
     in this stream. A key's delete marker is a message, so it is copied.";
 
 pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
-    let flow = Flow::find(names.world(), entity)?;
+    let feed = Feed::find(names.world(), entity)?;
     let mut badges = vec![
-        badge(flow.word(), Tone::Mirror),
-        badge(flow.state.word(), Tone::for_flow(flow.state)),
+        badge(feed.word(), Tone::Mirror),
+        badge(feed.state.word(), Tone::for_feed(feed.state)),
     ];
-    badges.extend(flow.describe_filter().map(|takes| badge(takes, Tone::Muted)));
-    let mut status_sections = vec![note(flow.state.explanation())];
-    status_sections.push(facts("", overview(names, &flow)));
-    status_sections.extend(transforms(&flow));
-    status_sections.push(facts("Internal consumer at the origin", consumer(names, &flow)));
-    status_sections.push(removed_at_origin(names, &flow));
+    badges.extend(feed.describe_filter().map(|takes| badge(takes, Tone::Muted)));
+    let mut status_sections = vec![note(feed.state.explanation())];
+    status_sections.push(facts("", overview(names, &feed)));
+    status_sections.extend(transforms(&feed));
+    status_sections.push(facts("Internal consumer at the origin", consumer(names, &feed)));
+    status_sections.push(removed_at_origin(names, &feed));
 
     let mut tabs = vec![Tab { name: "Status", sections: status_sections }];
-    tabs.extend(api(names, &flow));
-    let copied = or_dash(flow.view.map(|view| grouped(view.seq)));
-    let reported_lag = or_dash(flow.view.map(|view| grouped(view.sourcing.lag())));
+    tabs.extend(api(names, &feed));
+    let copied = or_dash(feed.view.map(|view| grouped(view.seq)));
+    let reported_lag = or_dash(feed.view.map(|view| grouped(view.sourcing.lag())));
     Some(Inspection {
-        place: match flow.origin_place(names.world()) {
-            Some(origin) if origin != flow.cluster => {
-                format!("from {} to {}", names.cluster(origin), names.cluster(flow.cluster))
+        place: match feed.origin_place(names.world()) {
+            Some(origin) if origin != feed.cluster => {
+                format!("from {} to {}", names.cluster(origin), names.cluster(feed.cluster))
             }
-            _ => format!("in {}", names.cluster(flow.cluster)),
+            _ => format!("in {}", names.cluster(feed.cluster)),
         },
         badges,
         stats: vec![
             stat("last sequence", copied),
-            stat("behind", grouped(flow.behind())),
+            stat("behind", grouped(feed.behind())),
             stat("reported lag", reported_lag),
-            stat("last heard", time_since_heard(&flow)),
+            stat("last heard", time_since_heard(&feed)),
         ],
         tabs,
         ..Inspection::new(
             entity.clone(),
             "replication",
-            format!("{} → {}", flow.source.name, flow.stream),
+            format!("{} → {}", feed.source.name, feed.stream),
         )
     })
 }
 
 /// Returns the time since the origin was last heard from.
-pub(super) fn time_since_heard(flow: &Flow<'_>) -> String {
-    flow.silent.map_or_else(|| "never".to_owned(), age)
+pub(super) fn time_since_heard(feed: &Feed<'_>) -> String {
+    feed.silent.map_or_else(|| "never".to_owned(), age)
 }
 
-fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
-    let origin = flow.origin();
-    let stream = Entity::Stream { cluster: flow.cluster, name: Arc::clone(flow.stream) };
+fn overview(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
+    let origin = feed.origin();
+    let stream = Entity::Stream { cluster: feed.cluster, name: Arc::clone(feed.stream) };
     let mut list = vec![
-        match flow.origin_entity() {
+        match feed.origin_entity() {
             Some(entity) => linked_fact("origin", origin, entity),
             None => fact("origin", format!("{origin}: no cluster has this domain")),
         },
-        linked_fact(flow.word(), flow.stream, stream),
+        linked_fact(feed.word(), feed.stream, stream),
     ];
-    if let Some(view) = &flow.view {
+    if let Some(view) = &feed.view {
         list.push(process_fact(names, "copied by", view.server));
     }
     list.push(fact(
         "copies",
-        match flow.source.filter_subject.as_str() {
-            "" if flow.source.subject_transforms.is_empty() => "everything",
+        match feed.source.filter_subject.as_str() {
+            "" if feed.source.subject_transforms.is_empty() => "everything",
             "" => "subjects that its transforms match",
             filter => filter,
         },
     ));
-    if flow.missed > 0 {
+    if feed.missed > 0 {
         list.push(fact(
             "missed",
-            format!("{}, which will never arrive", count(flow.missed, "message")),
+            format!("{}, which will never arrive", count(feed.missed, "message")),
         ));
     }
-    if flow.source.opt_start_seq > 0 {
-        list.push(fact("starts at", format!("sequence {}", flow.source.opt_start_seq)));
+    if feed.source.opt_start_seq > 0 {
+        list.push(fact("starts at", format!("sequence {}", feed.source.opt_start_seq)));
     }
-    if let Some(start) = &flow.source.opt_start_time {
+    if let Some(start) = &feed.source.opt_start_time {
         list.push(fact("starts at", one_line(&json!(start))));
     }
     list.push(fact(
         "sequences",
-        match flow.kind {
+        match feed.kind {
             SourcingKind::Mirror => "the same as in the origin",
             SourcingKind::Source => "new ones; the original is in the Nats-Stream-Source header",
         },
@@ -112,8 +112,8 @@ fn overview(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
 }
 
 /// Returns the subject transforms. The receiving stream applies them, not the origin.
-fn transforms(flow: &Flow<'_>) -> Option<Section> {
-    let rows = flow.source.subject_transforms.iter().map(|transform| {
+fn transforms(feed: &Feed<'_>) -> Option<Section> {
+    let rows = feed.source.subject_transforms.iter().map(|transform| {
         let dest = if transform.dest.is_empty() { "unchanged" } else { &transform.dest };
         row(vec![transform.src.clone(), dest.to_owned()])
     });
@@ -123,8 +123,8 @@ fn transforms(flow: &Flow<'_>) -> Option<Section> {
 }
 
 /// Describes the internal consumer at the origin, which is visible only here.
-fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
-    let Some(view) = &flow.view else {
+fn consumer(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
+    let Some(view) = &feed.view else {
         return vec![fact("consumer", "none: the stream has no leader")];
     };
     let now = names.world().now();
@@ -132,9 +132,9 @@ fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
     match view.sourcing.phase() {
         Phase::Following { consumer, deliver, check_at } => {
             let name = Arc::clone(consumer);
-            list.push(match (flow.origin_cluster, view.origin_server) {
+            list.push(match (feed.origin_cluster, view.origin_server) {
                 (Some(cluster), Some(_)) => {
-                    let stream = flow.source.name.as_str().into();
+                    let stream = feed.source.name.as_str().into();
                     linked_fact("consumer", consumer, Entity::Consumer { cluster, stream, name })
                 }
                 _ => fact("consumer", format!("{consumer} (no longer exists)")),
@@ -163,13 +163,13 @@ fn consumer(names: Names<'_>, flow: &Flow<'_>) -> Vec<Fact> {
 }
 
 /// Returns the messages that the origin has removed and the stream still has.
-pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
-    let kept = flow.removed_at_origin(&names.world().streams());
+pub(super) fn removed_at_origin(names: Names<'_>, feed: &Feed<'_>) -> Section {
+    let kept = feed.removed_at_origin(&names.world().streams());
     if kept.is_empty() {
         return note(NOT_REPLICATED);
     }
     let message_row = |message: &Arc<StoredMessage>| Row {
-        entity: Some(Entity::message(flow.cluster, flow.stream, message.seq)),
+        entity: Some(Entity::message(feed.cluster, feed.stream, message.seq)),
         ..row(vec![
             message.seq.to_string(),
             message.subject.to_string(),
@@ -177,14 +177,14 @@ pub(super) fn removed_at_origin(names: Names<'_>, flow: &Flow<'_>) -> Section {
         ])
     };
     let rows = kept.iter().map(|message| message_row(message)).collect();
-    let title = format!("Removed in {}, still kept here", flow.origin());
+    let title = format!("Removed in {}, still kept here", feed.origin());
     table(&title, vec!["Seq", "Subject", "Data"], rows, "")
 }
 
-/// Returns the flow's part of the answer to `STREAM.INFO`.
-fn api(names: Names<'_>, flow: &Flow<'_>) -> Option<Tab> {
-    let view = flow.view.as_ref()?;
+/// Returns the feed's part of the answer to `STREAM.INFO`.
+fn api(names: Names<'_>, feed: &Feed<'_>) -> Option<Tab> {
+    let view = feed.view.as_ref()?;
     let info = view.sourcing.info(names.world().now(), view.seq);
-    let title = format!("part of the reply to STREAM.INFO.{}", flow.stream);
+    let title = format!("part of the reply to STREAM.INFO.{}", feed.stream);
     Some(Tab { name: "API", sections: vec![json(&title, &to_json_text(&info))] })
 }
