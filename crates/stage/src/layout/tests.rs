@@ -144,7 +144,7 @@ fn data_flows_down_from_the_writer_to_the_reader_of_a_copy() {
         copy.lanes.set_named(vec![LaneSlot { name: "billing".into(), urgency: Urgency::Idle }]);
         slots.app(ClusterId(0), "reader", AppSide::Reader).unwrap().1.reads =
             Some(Reading { stream: "A-COPY".into(), consumer: Some("billing".into()) });
-        slots.rank(&[]);
+        slots.rank_streams();
         let region = &laid_out(&slots, size).clusters[0];
         let [copy, origin] = [&region.stream_rows[0], &region.stream_rows[1]];
         let top_to_bottom = [card(region, 1), origin.rect, copy.rect, card(region, 0)];
@@ -182,10 +182,10 @@ fn regions_keep_their_places_when_origin_and_copy_swap_roles() {
         laid_out(slots, (1280.0, 522.0)).clusters.iter().map(|it| it.panel).collect()
     };
     let mut slots = slots_for_regions(&[3, 3], &["ORDERS"], 1);
-    slots.rank(&[CopyEdge { from: 1, to: 0 }]);
+    slots.rank_regions(vec![CopyEdge { from: 1, to: 0 }]);
     let before = panels(&slots);
     assert!(before[1].bottom() < before[0].y, "the origin stands above");
-    slots.rank(&[CopyEdge { from: 0, to: 1 }]);
+    slots.rank_regions(vec![CopyEdge { from: 0, to: 1 }]);
     assert_eq!(panels(&slots), before);
 }
 
