@@ -8,6 +8,7 @@ mod figures;
 mod instruction;
 mod lesson;
 mod script;
+mod steps;
 mod what_if;
 mod writer;
 
@@ -16,7 +17,7 @@ use std::path::PathBuf;
 
 use snapbox::{Data, assert_data_eq};
 use windtunnel_lesson::Lesson;
-use windtunnel_lesson::playground;
+use windtunnel_lesson::playground::{self, FIGURE_FOLDER};
 use windtunnel_testing::{files_in, in_repository, read_content, read_text};
 
 /// Returns the names of the files with this extension in a folder of the repository, without it.
@@ -47,7 +48,7 @@ fn check_lessons(folder: &str, transcribe: fn(Lesson) -> String) {
 
 /// Repeats the actions of a transcript, and compares it. Returns the labels of the controls that it uses.
 fn check_script(name: &str) -> BTreeSet<String> {
-    let played = script::play(&read_text(transcript_path(name)));
+    let played = script::play(&read_text(transcript_path(name)), name.starts_with(FIGURE_FOLDER));
     assert_transcript(name, played.text);
     played.used_controls
 }

@@ -2,6 +2,7 @@
 //! what the page says then.
 
 use std::collections::BTreeSet;
+use std::env;
 use std::sync::Arc;
 
 use windtunnel_console::LineKind;
@@ -18,6 +19,7 @@ use windtunnel_query::Entity;
 use windtunnel_testing::{read_content, worlds};
 
 use super::instruction::shown_label;
+use super::steps::{Place, Steps};
 use super::writer::Writer;
 
 /// The screen time for which an action is watched, unless it names another, in seconds.
@@ -36,11 +38,14 @@ pub(super) struct Script {
     /// True if the stage is also written beside each caption, so that a person can compare the two.
     pub(super) shows_each_picture: bool,
     writer: Option<Writer>,
+    /// The steps of a figure's timeline that were written; none if the transcript has no steps.
+    steps: Option<Steps>,
 }
 
-/// Repeats the actions of a transcript.
-pub(super) fn play(transcript: &str) -> Script {
-    let mut script = Script::default();
+/// Repeats the actions of a transcript. With `has_steps`, also steps through the timeline after each.
+pub(super) fn play(transcript: &str, has_steps: bool) -> Script {
+    let steps = has_steps.then(|| Steps::new(env::var_os("PICTURES").is_some()));
+    let mut script = Script { steps, ..Script::default() };
     for line in transcript.lines().filter(|line| !line.starts_with(' ')) {
         script.add(line);
     }
@@ -64,6 +69,7 @@ impl Script {
         }
         let writer = self.writer.as_mut().expect(NOT_OPEN);
         writer.shows_each_picture = self.shows_each_picture;
+        let before = Place::of(&writer.player);
         match verb {
             "open" => {
                 if rest.starts_with(FIGURE_FOLDER) {
@@ -101,6 +107,11 @@ impl Script {
             "inspect" => writer.write_inspector(&model),
             "results" => writer.write_results(),
             _ => {}
+        }
+        if let Some(steps) = &mut self.steps
+            && ["open", "use", "watch", "choose"].contains(&verb)
+        {
+            steps.write_since(before, writer);
         }
         self.text.push_str(&std::mem::take(&mut writer.text));
     }

@@ -203,7 +203,7 @@ impl Writer {
         self.last_mark = None;
     }
 
-    fn finish_work(&mut self) {
+    pub(super) fn finish_work(&mut self) {
         while self.player.runner().is_working() {
             self.player.tick(0.0);
         }

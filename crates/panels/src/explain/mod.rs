@@ -98,6 +98,20 @@ pub fn explain(
     Some(Explanation { rect: spot.rect, title, text })
 }
 
+/// Explains each part of the picture, in reading order.
+pub fn explain_all(
+    world: &World,
+    facts: &Facts,
+    stage: &Stage,
+    motion: &Motion,
+) -> Vec<Explanation> {
+    let explain = |spot: Spot<'_>| {
+        let Words { title, text } = Explainer { world, facts }.words(spot.part);
+        Explanation { rect: spot.rect, title, text }
+    };
+    spots::all(stage, motion).into_iter().map(explain).collect()
+}
+
 /// Returns the sentence that names the packets in flight; none if there are none.
 pub fn in_flight(world: &World, motion: &Motion) -> Option<String> {
     let packets = motion.packets.iter().rev().take(MAX_NAMED_PACKETS);

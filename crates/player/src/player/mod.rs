@@ -35,7 +35,8 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::Autoplay;
 use windtunnel_menus::run_until::{Suggestion, suggestions};
-use windtunnel_model::{Motion, ViewModel};
+use windtunnel_model::{Explanation, Motion, ViewModel};
+use windtunnel_panels::explain::explain_all;
 use windtunnel_query::Entity;
 use windtunnel_query::apps::calls::{Calls, calls};
 use windtunnel_query::outages::availability::StatusTableView;
@@ -206,6 +207,11 @@ impl Player {
     /// view model has it only where it stands beside the stage.
     pub fn status_table(&mut self) -> Option<Arc<StatusTableView>> {
         self.view.status_table(&self.playback)
+    }
+
+    /// Returns the tooltip of each part of `model`, which must be the picture of the current moment.
+    pub fn explanations(&self, model: &ViewModel) -> Vec<Explanation> {
+        explain_all(self.world(), self.playback.timeline.facts(), &model.stage, &model.motion)
     }
 
     /// Returns the calls to show as code for the selected thing.
