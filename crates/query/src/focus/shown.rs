@@ -69,9 +69,12 @@ impl<'a> Shown<'a> {
             return false;
         }
         let streams = world.streams();
-        uses.remote(self.names, app, &streams)
-            .iter()
-            .all(|it| self.hides_stream(it.cluster, it.name))
+        let remote = uses.remote(self.names, app, &streams);
+        // Nor would one show a built-in publisher whose messages reach no stream.
+        if remote.is_empty() {
+            return world.client(app).is_none_or(|client| client.app().is_none());
+        }
+        remote.iter().all(|it| self.hides_stream(it.cluster, it.name))
     }
 
     fn things(&self) -> impl Iterator<Item = &Entity> {

@@ -4,7 +4,7 @@
 //! and on the contents only if these need more room or the hub is empty, so that regions move little.
 //! On a phone it also serves small worlds, whose spokes would otherwise stand below each other.
 //! It is also used for a copy between two spokes, and for a figure that plain rows would make too tall.
-//! A flow that is derived from the world gets it with two regions too, and with spokes that have gateways.
+//! A flow that is derived from the world gets it with any number of regions, and with gateways too.
 
 use windtunnel_engine::world::ClusterId;
 
@@ -139,7 +139,7 @@ fn hub_and_spokes(slots: &Slots) -> Option<(ClusterId, Vec<ClusterId>)> {
     if slots.flow_view == FlowView::One {
         let [spokes, hub] = &tiers[..] else { return None };
         let [hub] = hub[..] else { return None };
-        return (spokes.len() <= MAX_PANELS_PER_ROW).then(|| (hub, spokes.clone()));
+        return Some((hub, spokes.clone()));
     }
     if slots.flow_view == FlowView::All {
         return None;

@@ -66,6 +66,7 @@ impl Port {
 }
 
 /// Finds the paths of arrows, one after the other.
+#[derive(Clone)]
 pub(crate) struct Router {
     bounds: Rect,
     obstacles: Vec<Rect>,

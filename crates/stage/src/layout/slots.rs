@@ -41,10 +41,10 @@ pub enum Unfolding {
     Always,
 }
 
-/// The state of the control *Show* that a world gets if its flows do not fit together.
+/// The flows that are drawn of a world that does not fit on the stage in full.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum FlowView {
-    /// The world has none.
+    /// The world fits, or its author has said what to show.
     #[default]
     Off,
     /// All flows are shown.

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use windtunnel_engine::world::ClusterId;
 
 use super::ranks::{CopyEdge, ranks};
-use super::regions::MAX_PANELS_PER_ROW;
 use super::slots::{ClusterSlots, FlowView, Slots};
 
 /// The facts about a world from which its regions are ranked.
@@ -44,7 +43,7 @@ impl Slots {
         let ranks = known.unwrap_or_else(|| region_ranks(&self.clusters, &self.basis(Vec::new())));
         // Flows run in all directions, so they share the one arrangement that suits any of them.
         if self.flow_view != FlowView::Off
-            && (2..=MAX_PANELS_PER_ROW + 1).contains(&ranks.len())
+            && ranks.len() > 1
             && let Some((hub, _)) = ClusterId::enumerate(&self.clusters)
                 .max_by_key(|(id, it)| (it.links.len(), ranks[id.0]))
         {

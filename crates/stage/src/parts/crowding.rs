@@ -7,10 +7,18 @@ use windtunnel_query::copies::feed::Feed;
 use super::{Attention, build};
 use crate::layout::{REGION_PADDING, Slots};
 
-/// Returns whether the stage has room for every stream with its messages, for every consumer and app, and for
-/// every arrow between the streams. Of `slots`, only the file's options and the order of the regions count,
-/// so that the answer does not change with each command, with a fold, or after a reload.
-pub fn fits_in_full(world: &World, slots: &Slots, hints: LayoutHints) -> bool {
+/// The parts of a world that a picture of all its flows would draw well.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Fit {
+    /// True if it has room for every stream with its messages, and for every consumer and app.
+    pub contents: bool,
+    /// True if it has every arrow between the streams, and none of them at its edge.
+    pub arrows: bool,
+}
+
+/// Returns how well all flows fit together. Of `slots`, only the file's options and the order of the regions
+/// count, so that the answer does not change with each command, with a fold, or after a reload.
+pub fn fit_of_all_flows(world: &World, slots: &Slots, hints: LayoutHints) -> Fit {
     let mut fresh = Slots::default();
     fresh.draw = slots.draw.clone();
     fresh.start.clone_from(&slots.start);
@@ -22,11 +30,13 @@ pub fn fits_in_full(world: &World, slots: &Slots, hints: LayoutHints) -> bool {
     let stage = build(world, &mut fresh, hints, attention);
     let layout = fresh.layout(hints);
     let mut rows = layout.clusters.iter().flat_map(|cluster| &cluster.stream_rows);
-    stage.window.contains(&stage.bounds)
-        && rows.all(|row| !row.is_line && row.lanes.more.is_none())
-        && stage.clusters.iter().all(|cluster| cluster.more_apps.is_empty())
-        && stage.feeds.len() == Feed::all(world).len()
-        && !stage.feeds.iter().any(|line| is_at_edge(&stage, &line.path))
+    Fit {
+        contents: stage.window.contains(&stage.bounds)
+            && rows.all(|row| !row.is_line && row.lanes.more.is_none())
+            && stage.clusters.iter().all(|cluster| cluster.more_apps.is_empty()),
+        arrows: stage.feeds.len() == Feed::all(world).len()
+            && !stage.feeds.iter().any(|line| is_at_edge(&stage, &line.path)),
+    }
 }
 
 /// Returns whether an arrow takes the way around the streams, at the left or right edge of the stage.

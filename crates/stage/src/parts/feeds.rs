@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use windtunnel_engine::world::ClusterId;
-use windtunnel_events::related::Related;
 use windtunnel_model::{
     Anchor, CopyPath, FeedLine, Label, Path, Pill, Point, Rect, Stage, StreamRow, TextStyle, Tone,
 };
@@ -11,15 +10,15 @@ use windtunnel_query::Entity;
 use windtunnel_query::copies::feed::{Feed, FeedState};
 use windtunnel_text::grouped;
 
-use super::context::StageContext;
+use super::context::{StageContext, StreamPlace};
 use super::hub_routes::{self, End};
 use super::tracks::{Stop, Tracks};
 use crate::layout::StreamRowPlace;
 use crate::layout::labels::{LabelPlacer, fit, plate};
 use crate::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
 
-/// Up to this many arrows, all are drawn, even between streams that are collapsed to lines.
-pub(super) const MAX_ALWAYS_DRAWN: usize = 4;
+/// The maximum number of arrows that are drawn if streams are collapsed to lines.
+const MAX_ARROWS_WITH_LINES: usize = 4;
 /// The maximum number of arrows that are drawn.
 const MAX_ARROWS: usize = 24;
 /// The cost of leaving or entering a stream at its side, as a detour in pixels.
@@ -40,8 +39,7 @@ const STUB_LENGTH: f64 = 22.0;
 /// The distance from the first cell of an empty stream within which an arrow stays straight.
 const EMPTY_STREAM_REACH: f64 = 250.0;
 
-/// Draws the arrows: all or none, because a missing one would deny a copy. If there are too many, the user
-/// can ask for those of a thing, by pointing at it, selecting or following it.
+/// Draws the arrows: all or none, because a missing one would deny a copy.
 pub(super) fn draw(
     cx: StageContext<'_>,
     router: &mut Router,
@@ -49,7 +47,6 @@ pub(super) fn draw(
     stage: &Stage,
 ) -> Vec<FeedLine> {
     let end = |cluster: ClusterId, name: &str| End::find(cx, stage, cluster, name);
-    let is_in_focus = |feed| touches_focus(cx.selected, feed) || touches_focus(cx.hovered, feed);
     let mut arrows = Vec::new();
     for feed in cx.feeds {
         let Some(to) = end(feed.cluster, feed.stream) else { continue };
@@ -61,11 +58,8 @@ pub(super) fn draw(
         arrows.push((feed, from, to, joins_lines));
     }
     let has_lines = arrows.iter().any(|(.., joins_lines)| *joins_lines);
-    if arrows.len() > if has_lines { MAX_ALWAYS_DRAWN } else { MAX_ARROWS } {
-        arrows.retain(|(feed, ..)| {
-            is_in_focus(feed) || (cx.attention.pins_lit && carries_lit(cx, feed))
-        });
-        arrows.truncate(MAX_ARROWS);
+    if arrows.len() > if has_lines { MAX_ARROWS_WITH_LINES } else { MAX_ARROWS } {
+        return Vec::new();
     }
     for (_, from, to, _) in &arrows {
         if let (Some(tracks), Some(from)) = (tracks.as_mut(), from) {
@@ -92,7 +86,7 @@ pub(super) fn draw(
             plate: None,
             count: None,
             selected: cx.selected.is_focus(&feed.entity()),
-            highlighted: is_in_focus(feed) || carries_lit(cx, feed),
+            highlighted: is_in_focus(cx, feed) || carries_lit(cx, feed),
             a11y: feed.a11y(cx.world()),
         });
     }
@@ -408,13 +402,22 @@ fn match_count_text(cx: StageContext<'_>, feed: &Feed<'_>) -> Option<String> {
     Some(format!("now matches {} of {}", grouped(matched), grouped(origin.len())))
 }
 
-/// Returns whether a feed, or the stream at one of its ends, is the focus of `things`.
-fn touches_focus(things: &Related, feed: &Feed<'_>) -> bool {
+/// Returns whether a feed, or the stream at one of its ends, is selected or under the pointer.
+fn is_in_focus(cx: StageContext<'_>, feed: &Feed<'_>) -> bool {
     let stream = Entity::Stream { cluster: feed.cluster, name: Arc::clone(feed.stream) };
     [Some(feed.entity()), Some(stream), feed.origin_entity()]
         .iter()
         .flatten()
-        .any(|end| things.is_focus(end))
+        .any(|end| cx.selected.is_focus(end) || cx.hovered.is_focus(end))
+}
+
+/// Highlights the origins and copies of the stream that is in focus, for a picture without arrows.
+pub(super) fn highlight_ends(cx: StageContext<'_>, stream_rows: &mut [StreamRow]) {
+    for (stream_row, StreamPlace { stream, .. }) in stream_rows.iter_mut().zip(cx.placed) {
+        let mut own =
+            cx.feeds.iter().filter(|feed| feed.has_origin(stream) || feed.has_destination(stream));
+        stream_row.highlighted |= own.any(|feed| is_in_focus(cx, feed));
+    }
 }
 
 /// Returns whether a feed's origin has a copy of the message that the user looks at.

@@ -9,7 +9,6 @@ use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::count;
 
 use super::StageContext;
-use super::feeds::MAX_ALWAYS_DRAWN;
 use super::links::{has_leaf_line, line, state, with_label};
 use crate::layout;
 use crate::layout::labels::LabelPlacer;
@@ -47,9 +46,7 @@ pub(super) fn joins<'a>(cx: StageContext<'a>, stage: &Stage) -> Vec<Join<'a>> {
         })
         .unzip();
     let panels: Vec<Rect> = layouts.iter().map(|cluster| cluster.panel).collect();
-    // Among more feeds, arrows come and go with the pointer, and must not move the links.
-    let lasting = if cx.feeds.len() <= MAX_ALWAYS_DRAWN { feeds } else { &[] };
-    let arrows: Vec<&Path> = lasting.iter().map(|feed| &feed.path).collect();
+    let arrows: Vec<&Path> = feeds.iter().map(|feed| &feed.path).collect();
     let paths = layout::links::joins(cx.layout.bounds, &panels, &ends, &arrows);
     let links_with_paths = links.into_iter().zip(ends).zip(paths);
     let join = |((link, (first, second)), path): (_, Path)| {
@@ -81,8 +78,8 @@ fn to_hub(cx: StageContext<'_>, clusters: [ClusterId; 2]) -> Option<Path> {
 }
 
 /// Returns the line from one region to another above or below it, if an arrow between their streams
-/// goes straight across the gap. Arrows of collapsed streams do not count, because they appear only while
-/// highlighted.
+/// goes straight across the gap. Arrows of collapsed streams do not count, because they run beside the
+/// regions.
 fn along_feed(
     cx: StageContext<'_>,
     clusters: [ClusterId; 2],

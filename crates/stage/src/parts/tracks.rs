@@ -134,19 +134,19 @@ impl<'a> Tracks<'a> {
             points = router.within(area, [&exits, &entries], &walls, &siblings)?;
         } else {
             let hub = self.cx.layout.hub()?;
+            // The region in which the next part of the arrow begins.
             let mut region = first;
             for spoke in spokes {
                 let x = self.track_x(spoke, origin);
-                let next = if region.position.is_spoke() { hub } else { last };
-                points.extend(router.within(
-                    inside(region),
-                    [&exits, &[gate(region, x)]],
-                    &[],
-                    &siblings,
-                )?);
-                (region, exits) = (next, vec![gate(next, x)]);
+                let spoke = &self.cx.layout.clusters[spoke];
+                let (near, far) =
+                    if region.position.is_spoke() { (spoke, hub) } else { (hub, spoke) };
+                let area = inside(region).union(&inside(near));
+                points.extend(router.within(area, [&exits, &[gate(near, x)]], &[], &siblings)?);
+                (region, exits) = (far, vec![gate(far, x)]);
             }
-            points.extend(router.within(inside(last), [&exits, &entries], &[], &siblings)?);
+            let area = inside(region).union(&inside(last));
+            points.extend(router.within(area, [&exits, &entries], &[], &siblings)?);
         }
         let path = router.add(&points);
         self.drawn.push((origin, path.clone()));
@@ -155,12 +155,31 @@ impl<'a> Tracks<'a> {
 
     /// Returns the spokes whose links to the hub a copy takes, in order.
     fn spokes_between(&self, from: ClusterId, to: ClusterId) -> Vec<ClusterId> {
-        let mut spokes = vec![from, to];
-        spokes.retain(|it| self.cx.layout.clusters[*it].position.is_spoke());
-        let names = [from, to].map(|it| self.cx.names.cluster(it));
+        let mut spokes = vec![self.spoke_towards_hub(from), self.spoke_towards_hub(to)];
+        let is_direct = spokes[0] == spokes[1]
+            || (self.is_spoke(from) && self.is_spoke(to) && self.are_linked(from, to));
+        spokes.retain(|it| !is_direct && self.is_spoke(*it));
+        spokes
+    }
+
+    /// Returns a region itself or, for the leaf of a spoke, that spoke.
+    fn spoke_towards_hub(&self, region: ClusterId) -> ClusterId {
+        let regions = || self.cx.world().topology().cluster_ids();
+        let reaches_hub = |id| regions().any(|hub| !self.is_spoke(hub) && self.are_linked(id, hub));
+        if !self.is_spoke(region) || reaches_hub(region) {
+            return region;
+        }
+        regions().find(|it| self.are_linked(region, *it) && reaches_hub(*it)).unwrap_or(region)
+    }
+
+    fn is_spoke(&self, region: ClusterId) -> bool {
+        self.cx.layout.clusters[region].position.is_spoke()
+    }
+
+    fn are_linked(&self, a: ClusterId, b: ClusterId) -> bool {
+        let names = [a, b].map(|it| self.cx.names.cluster(it));
         let mut links = self.cx.world().topology().links.iter();
-        let are_linked = links.any(|it| [&*it.from, &*it.to].iter().all(|end| names.contains(end)));
-        if from == to || (spokes.len() == 2 && are_linked) { Vec::new() } else { spokes }
+        links.any(|it| [&*it.from, &*it.to].iter().all(|end| names.contains(end)))
     }
 
     /// Returns the x at which the arrows of an origin run along the link of a spoke.

@@ -95,11 +95,14 @@ fn badges_are_on_their_stream_rows_and_nothing_is_written_over_anything() {
 }
 
 #[test]
-fn too_many_arrows_are_reduced_to_those_of_the_selection() {
+fn without_room_for_all_arrows_the_copies_of_the_selection_stand_out() {
     let mut scene = Scene::playground("whole-picture");
     assert_eq!(scene.stage().feeds.len(), 0, "not even that within analytics");
     scene.select(stream_in(US, "ORDERS"));
-    let orders = Some(stream_in(US, "ORDERS"));
-    let arrows = scene.stage().feeds.iter().filter(|line| line.origin == orders).count();
-    assert_eq!(arrows, 3, "two mirrors and the aggregate");
+    let stage = scene.stage();
+    assert_eq!(stage.feeds.len(), 0);
+    let highlighted = stage.stream_rows.iter().filter(|row| row.highlighted);
+    let mut names = Vec::from_iter(highlighted.map(|row| row.name.text.as_str()));
+    names.sort_unstable();
+    assert_eq!(names, ["ORDERS", "ORDERS-GLOBAL", "ORDERS-US", "ORDERS-US"]);
 }

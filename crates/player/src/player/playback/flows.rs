@@ -18,7 +18,7 @@ const MAX_LOOK_BACK: usize = 100;
 /// The state of *Show*.
 #[derive(Debug, Default)]
 pub(crate) struct FlowSelector {
-    /// The flows to choose from; none while the world has no *Show*.
+    /// The flows to choose from; none while the world fits on the stage.
     pub(crate) offered: Vec<Flow>,
     /// The index of the one that is shown; none for all.
     pub(crate) shown: Option<usize>,
@@ -27,6 +27,13 @@ pub(crate) struct FlowSelector {
     /// The input that ran a program, with the first stream that this was seen to use. A program that uses
     /// several flows would otherwise make the stage flicker.
     program: Option<(BranchId, u64, StreamName)>,
+}
+
+impl FlowSelector {
+    /// Returns whether there is anything to choose from.
+    pub(crate) const fn has_control(&self) -> bool {
+        self.offered.len() > 1
+    }
 }
 
 /// Returns the value that chooses a flow.
@@ -59,7 +66,7 @@ impl Playback {
 
     /// Offers these flows, and decides which one is shown.
     pub(crate) fn offer_flows(&mut self, flows: Vec<Flow>) {
-        let shown = if flows.is_empty() || self.has_chosen_all() {
+        let shown = if flows.len() > 1 && self.has_chosen_all() {
             None
         } else {
             self.chosen_among(&flows).or_else(|| self.last_acted_on(&flows))
@@ -88,6 +95,9 @@ impl Playback {
     /// Returns the index of the flow of the last action; before any, of the first flow. If several flows have
     /// that stream, the actions before it decide, so that the picture stays.
     fn last_acted_on(&mut self, flows: &[Flow]) -> Option<usize> {
+        if flows.is_empty() {
+            return None;
+        }
         let Self { timeline, flows: FlowSelector { program, .. }, .. } = self;
         let (world, branch) = (timeline.world(), timeline.branch());
         let streams = world.streams();
@@ -112,11 +122,11 @@ impl Playback {
                     .map(|it| StreamName { cluster: it.cluster, name: it.name.clone() }),
             };
             let Some(stream) = stream else { continue };
-            let has_it = |index: &usize| flows[*index].streams.contains(&stream);
-            if !candidates.iter().any(has_it) {
+            let has_stream = |index: &usize| flows[*index].streams.contains(&stream);
+            if !candidates.iter().any(has_stream) {
                 break;
             }
-            candidates.retain(has_it);
+            candidates.retain(has_stream);
             if candidates.len() == 1 {
                 break;
             }

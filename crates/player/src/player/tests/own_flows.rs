@@ -32,6 +32,13 @@ fn own_design() -> Player {
     player
 }
 
+/// Returns the world that these lines of the console build in *Empty cluster*.
+fn built(lines: &[&str]) -> World {
+    let mut world = playground_world("empty");
+    type_lines(&mut world, lines);
+    world
+}
+
 /// Returns the label of the choice that *Show* has; none without *Show*.
 fn shown(player: &mut Player) -> Option<String> {
     let choices = player.view_model().flow_choices?;
@@ -144,18 +151,24 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
 fn look_at_all(player: &mut Player, case: &str) -> Vec<String> {
     let mut found = Vec::new();
     let world = player.world().clone();
+    let first = flows(&world).remove(0).root;
     for size in [BESIDE_CONSOLE, BESIDE_CONTROLS, PHONE] {
         let mut rows = Vec::new();
         for flow in flows(&world) {
             show(player, &flow.name);
             let model = resized(player, size);
             assert_eq!(player.playback().shown_flow().as_ref(), Some(&flow));
+            dump(&model, &format!("{case}-{}-{}", size.0, flow.name), flow.streams.len()); // DUMP
             let flaws = flaws(&model, &world, &flow, size).into_iter();
             found.extend(flaws.map(|it| format!("{case}, {} at {size:?}: {it}", flow.name)));
             rows.push(places(&model.stage));
         }
         show(player, "All");
+        player.dispatch(PlayerCommand::Select(Some(stream_in(first.cluster, &first.name))));
         let stage = player.stage();
+        dump(&player.view_model(), &format!("{case}-{}-All", size.0), 0); // DUMP
+        player.dispatch(PlayerCommand::Select(None));
+        assert!(!stage.feeds.iter().any(|it| is_at_edge(&stage, &it.path)), "{case}");
         let copies: usize = world.streams().iter().map(|it| it.origins().count()).sum();
         assert!([0, copies].contains(&stage.feeds.len()), "{case}");
         assert_eq!(stage.stream_rows.len(), world.streams().len());
@@ -254,6 +267,7 @@ fn an_app_belongs_to_the_flow_of_its_stream_in_another_region() {
     show(&mut player, "ORDERS_US");
     player.run_ok("region deny eu-west us-east 'orders.>'");
     assert!(player.stage().arrows.iter().all(|it| Entity::App(it.app) != shop));
+    assert!(player.stage().place_of(&shop).is_some(), "it is in no flow");
 }
 
 #[test]
@@ -272,16 +286,12 @@ fn a_reload_keeps_the_regions_in_their_places() {
 
 #[test]
 fn a_copy_whose_origin_is_missing_begins_a_flow() {
-    let mut world = playground_world("empty");
-    type_lines(
-        &mut world,
-        &[
-            "nats stream add A --source Y --defaults",
-            "nats stream add X --subjects x --source NONE --defaults",
-            "nats stream add Y --source X --defaults",
-            "cli> nats stream add Z --mirror NONE --defaults",
-        ],
-    );
+    let world = built(&[
+        "nats stream add A --source Y --defaults",
+        "nats stream add X --subjects x --source NONE --defaults",
+        "nats stream add Y --source X --defaults",
+        "cli> nats stream add Z --mirror NONE --defaults",
+    ]);
     let sizes = Vec::from_iter(flows(&world).into_iter().map(|it| (it.name, it.streams.len())));
     assert_eq!(sizes, [("X".to_owned(), 3), ("Z".to_owned(), 1)]);
 }
@@ -292,13 +302,56 @@ fn each_flow_of_an_ordinary_design_is_drawn_in_full() {
 }
 
 #[test]
+fn each_flow_of_a_shop_in_three_regions_is_drawn_in_full() {
+    let lines = include_str!("three-regions.sh").lines().filter(|line| !line.starts_with('#'));
+    let mut player = Player::new(built(&Vec::from_iter(lines)));
+    resized(&mut player, BESIDE_CONSOLE);
+    assert_no_findings(look_at_all(&mut player, "shop"));
+}
+
+#[test]
+fn the_only_flow_of_many_regions_is_drawn_in_full_without_show() {
+    let mut found = Vec::new();
+    for (case, links) in [
+        ("star", &[("b", "us-east"), ("c", "us-east"), ("d", "us-east"), ("e", "us-east")][..]),
+        ("tree", &[("b", "us-east"), ("c", "us-east"), ("d", "us-east"), ("e", "d")]),
+    ] {
+        let mut lines = Vec::new();
+        for (region, hub) in links {
+            lines.push(format!("region add {region} --servers 1 --link leaf --to {hub} -f"));
+            lines.push("sleep 15".to_owned());
+        }
+        lines.push("cli-b> nats stream add ORDERS --subjects orders --defaults".to_owned());
+        let origin = r#"'{"name":"ORDERS","domain":"b"}'"#;
+        for console in ["cli", "cli-c", "cli-d", "cli-e"] {
+            lines.push(format!("{console}> nats stream add COPY --mirror {origin} --defaults"));
+        }
+        let world = built(&Vec::from_iter(lines.iter().map(String::as_str)));
+        let mut player = Player::new(world.clone());
+        for size in [BESIDE_CONSOLE, BESIDE_CONTROLS] {
+            let model = resized(&mut player, size);
+            dump(&model, &format!("many-{case}-{}", size.0), 9); // DUMP
+            assert_eq!(model.flow_choices, None);
+            assert_eq!(model.stage.feeds.len(), 4);
+            assert!(
+                !model.stage.feeds.iter().any(|it| is_at_edge(&model.stage, &it.path)),
+                "{case}"
+            );
+            if case == "star" {
+                found.extend(flaws(&model, &world, &flows(&world)[0], size));
+            }
+        }
+    }
+    assert_no_findings(found);
+}
+
+#[test]
 fn each_flow_of_a_random_design_is_drawn_in_full() {
     let mut found = Vec::new();
     let mut crowded = Vec::new();
     for seed in seeds::chosen_or(0..sweep_size(32)) {
         let design = Design::random(seed);
-        let mut world = playground_world("empty");
-        type_lines(&mut world, &Vec::from_iter(design.lines()));
+        let mut world = built(&Vec::from_iter(design.lines()));
         // Some regions have a publisher for the first stream.
         let first = design.writes[0].rsplit(' ').nth(1).unwrap();
         for region in &design.regions[seed as usize % 3..] {
@@ -321,3 +374,5 @@ fn each_flow_of_a_random_design_is_drawn_in_full() {
     let has_both = [Links::Leaf, Links::Gateway].iter().all(|it| crowded.contains(it));
     assert!(has_both || !seeds::are_default());
 }
+
+#[rustfmt::skip] fn dump(model: &ViewModel, name: &str, n: usize) { if let Ok(dir) = std::env::var("DUMP") && (n != 1 || !name.starts_with("seed")) { std::fs::write(format!("{dir}/{}.svg", name.replace([' ', '/'], "")), windtunnel_shapes::svg::still(model).to_string()).unwrap(); } } // DUMP

@@ -1,4 +1,5 @@
-//! *Show*, which appears by itself when a world has several flows that do not fit on the stage in full.
+//! *Show*, which appears by itself when a world has several flows that do not fit on the stage in full. A
+//! world's only flow needs no control, but is drawn in the same way if its arrows do not fit otherwise.
 
 use std::sync::Arc;
 
@@ -7,7 +8,7 @@ use windtunnel_model::controls::{FlowChoice, FlowChoices};
 use windtunnel_model::{LayoutHints, TextStyle};
 use windtunnel_query::focus::flows::{Flow, flows};
 use windtunnel_stage::layout::FlowView;
-use windtunnel_stage::parts::crowding::fits_in_full;
+use windtunnel_stage::parts::crowding::{Fit, fit_of_all_flows};
 
 use super::ViewState;
 use crate::player::playback::Playback;
@@ -51,26 +52,31 @@ impl ViewState {
     pub(in crate::player) fn offer_flows(&mut self, playback: &mut Playback) {
         let may_offer = !self.hints.is_figure && playback.may_offer_flows();
         let mut flows = if may_offer { flows(playback.world()) } else { Vec::new() };
-        if flows.len() < 2
-            || (!playback.has_chosen_among(&flows) && self.fits(playback.world(), &flows))
-        {
+        let world = playback.world();
+        let is_crowded = match &flows[..] {
+            [] => false,
+            [only] => only.streams.len() > 1 && !self.fit(world, &flows).arrows,
+            _ if playback.has_chosen_among(&flows) => true,
+            _ => !matches!(self.fit(world, &flows), Fit { contents: true, arrows: true }),
+        };
+        if !is_crowded {
             flows.clear();
         }
         playback.offer_flows(flows);
     }
 
-    /// Returns whether all flows fit. The height of *Show* is kept spare, for the card of a console.
-    fn fits(&mut self, world: &World, flows: &[Flow]) -> bool {
+    /// Returns how well all flows fit. The height of *Show* is kept spare, for the card of a console.
+    fn fit(&mut self, world: &World, flows: &[Flow]) -> Fit {
         let key = FitKey::new(world, flows.to_vec(), below_show(self.hints));
-        self.fits.get(key, (world, &self.slots), |key, (world, slots)| {
-            fits_in_full(world, slots, key.hints)
+        self.fit.get(key, (world, &self.slots), |key, (world, slots)| {
+            fit_of_all_flows(world, slots, key.hints)
         })
     }
 
     /// Returns the control, if the world has it.
     pub(super) fn flow_choices(&self, playback: &Playback) -> Option<Arc<FlowChoices>> {
         let offered = &playback.flows.offered;
-        if offered.is_empty() {
+        if !playback.flows.has_control() {
             return None;
         }
         let choice = |flow: &Flow| FlowChoice {

@@ -82,7 +82,7 @@ pub struct ViewState {
     status_table: status_table::StatusTableCache,
     chart: Cached<chart::ChartKey, Option<Arc<ChartView>>>,
     shown: Cached<(WorldKey, Option<ShownNames>), Vec<Entity>>,
-    fits: Cached<flows::FitKey, bool>,
+    fit: Cached<flows::FitKey, parts::crowding::Fit>,
     hides_caption: Cached<(Vec<Entity>, Caption), bool>,
     playground: Option<Arc<PlaygroundView>>,
     lesson: Cached<(WorldKey, Option<LessonVersion>), Option<Arc<LessonView>>>,
@@ -243,6 +243,7 @@ impl ViewState {
             topics: lesson.as_deref().map(LessonView::text_entities).unwrap_or_default(),
             shown,
             flow_view: flows::flow_view(playback),
+            has_show: playback.flows.has_control(),
             unfolding,
             hides_idle_consoles: (lesson.is_some() || stage::is_run_by_controls(playback))
                 && !stage::names_console(&caption, playback.world()),

@@ -34,6 +34,8 @@ pub(super) struct StageFocus {
     pub(super) shown: Vec<Entity>,
     /// Which of the flows that are derived from the world are shown.
     pub(super) flow_view: FlowView,
+    /// True if *Show* stands above the picture.
+    pub(super) has_show: bool,
     /// When regions show their servers.
     pub(super) unfolding: Unfolding,
     /// True in a lesson and after the use of a control, unless the caption names a console.
@@ -115,7 +117,7 @@ impl ViewState {
                 [timeline.world(), timeline.history().head()],
             );
         }
-        let has_show = subject.flow_view != FlowView::Off;
+        let has_show = subject.has_show;
         let key = StageKey {
             world: self.world_key(timeline),
             subject,
