@@ -65,6 +65,15 @@ fn a_design_comes_back_by_its_script_and_as_a_playground() {
 }
 
 #[test]
+fn subjects_that_are_denied_in_one_list_come_back() {
+    let lines = "region add eu-west --link none\n\
+                 region link eu-west us-east --deny-exports 'a.>,b' --deny-imports c";
+    let design = paste(worlds::playground("empty"), &[], lines);
+    assert_eq!(design.topology().links[0].deny_exports, ["a.>", "b"]);
+    check_ways_back(std::iter::once(("denies".to_owned(), design)));
+}
+
+#[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn many_random_designs_come_back() {
     let all = designs(seeds::chosen_or(2..2 + sweep_size(8)));

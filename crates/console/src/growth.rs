@@ -22,6 +22,8 @@ pub(super) fn read(invocation: &Invocation, world: &World) -> Option<Result<Grow
             LinkKind::Leaf
         },
         link: LinkSpec::latency(invocation.span("latency").unwrap_or(DEFAULT_LATENCY)),
+        deny_exports: invocation.patterns("deny-exports").map(str::to_owned).collect(),
+        deny_imports: invocation.patterns("deny-imports").map(str::to_owned).collect(),
         ..ClusterLink::leaf(&word(0), to)
     };
     let growth = match invocation.verb {

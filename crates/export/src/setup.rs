@@ -61,8 +61,8 @@ fn growths(world: &World) -> Vec<Growth> {
     }
     for link in topology.links.iter().filter(|link| link.kind == LinkKind::Leaf) {
         growths.push(Growth::AddLink { link: link.clone() });
-        // A subject in `deny_imports` crosses in neither direction, as one does after `region deny`.
-        if !link.deny_imports.is_empty() {
+        // The other world may have the link already, and `region deny` can only set both lists alike.
+        if !link.deny_imports.is_empty() && link.deny_imports == link.deny_exports {
             let (a, b) = (link.from.clone(), link.to.clone());
             growths.push(Growth::Deny { a, b, subjects: link.deny_imports.clone() });
         }

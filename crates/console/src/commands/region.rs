@@ -61,6 +61,14 @@ const LINK: Command = Command::new("link", "Link two regions")
         Flag::new("link", ArgumentKind::OneOf(&["leaf", "gateway"]), LINK_KIND_HELP)
             .default("leaf"),
         LATENCY,
+        Flag::new("deny-exports", ArgumentKind::Pattern, "Subjects that the leaf does not send")
+            .many(),
+        Flag::new(
+            "deny-imports",
+            ArgumentKind::Pattern,
+            "Subjects that cross in neither direction",
+        )
+        .many(),
     ]]);
 
 const ONE_END: Arg = Arg::required("a", ArgumentKind::Cluster, "The region at one end");

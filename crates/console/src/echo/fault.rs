@@ -90,7 +90,16 @@ fn growth_line(growth: &Growth) -> String {
         Growth::AddServer { cluster } => {
             words.add("add-server").arg(cluster).add("--force");
         }
-        Growth::AddLink { link: new } => link(words.add("link").arg(&new.from).arg(&new.to), new),
+        Growth::AddLink { link: new } => {
+            link(words.add("link").arg(&new.from).arg(&new.to), new);
+            for (flag, subjects) in
+                [("--deny-exports", &new.deny_exports), ("--deny-imports", &new.deny_imports)]
+            {
+                if !subjects.is_empty() {
+                    words.flag(flag, &subjects.join(","));
+                }
+            }
+        }
         Growth::RemoveLink { a, b } => {
             words.add("unlink").arg(a).arg(b);
         }
