@@ -8,7 +8,9 @@ use windtunnel_text::list;
 
 use super::step::{Advice, AdviceStep, named};
 
-const CREATE_COMMAND: &str = "consumer add {stream} ?{name} --deliver=?{start} --filter={filter} --ack={ack} \
+const CREATE_PULL: &str = "consumer add {stream} ?{name} --deliver=?{start} --filter={filter} --ack={ack} \
+    --wait={wait} --max-deliver={max_deliver} --max-pending={max_pending} --pull --defaults";
+const CREATE_PUSH: &str = "consumer add {stream} ?{name} --deliver=?{start} --filter={filter} --ack={ack} \
     --wait={wait} --max-deliver={max_deliver} --max-pending={max_pending} --target={target} \
     --deliver-group={group} --defaults";
 
@@ -68,7 +70,9 @@ fn create_step(
         old.name
     );
     let ack = serde_json::to_value(config.ack_policy).ok()?;
-    let step = AdviceStep::on(&promoted.stream, "Create consumer {name}", CREATE_COMMAND)
+    // Without `--pull` or a target, the real CLI asks for one.
+    let line = if config.deliver_subject.is_empty() { CREATE_PULL } else { CREATE_PUSH };
+    let step = AdviceStep::on(&promoted.stream, "Create consumer {name}", line)
         .with("name", new_name(world, promoted, old))
         .with("start", start)
         .with("filter", config.filters().collect::<Vec<_>>().join(","))

@@ -166,6 +166,7 @@ fn orders_fail_over_and_back_with_the_first_button_each_time() {
     let form = player.open_form(&mirror, "Create consumer workers", &[]);
     let start = form.fields.iter().find(|field| field.label() == "Deliver policy").unwrap();
     assert_eq!(start.options, ["3", "all", "new"]);
+    assert_contains(&form.line(), "--pull");
     player.run_ok(&form.line());
     assert_eq!(
         player.world().consumer_info(EU, "ORDERS_MIRROR", "workers").unwrap().num_pending,
