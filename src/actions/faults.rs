@@ -9,11 +9,11 @@ use windtunnel_model::ActiveFault;
 use windtunnel_query::Entity;
 
 use super::buttons::input_buttons;
+use super::design_buttons::TestDesignButton;
 use super::fault_levels::fault_levels;
 use super::names::named_phrase;
 use crate::state::handle::PlayerHandle;
 use crate::state::overlays::Overlays;
-use crate::what_if::TestDesignButton;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::popover::Popover;
 use crate::widgets::toggles::{Checkbox, checkbox};

@@ -5,6 +5,7 @@ pub(crate) mod blocked;
 pub(crate) mod buttons;
 pub(crate) mod command_link;
 pub(crate) mod context_menu;
+pub(crate) mod design_buttons;
 pub(crate) mod diagnosis;
 mod embed_tab;
 pub(crate) mod entity_link;

@@ -9,6 +9,7 @@ use windtunnel_player::drawer::DrawerTab;
 use super::lesson::{ThirdPartyNotes, prose};
 use super::lesson_cards::lesson_links;
 use super::tab_list::{TabList, offered_tabs, tab_id};
+use crate::actions::design_buttons::DesignButtons;
 use crate::browser::screen::Screen;
 use crate::browser::url_options::UrlOptions;
 use crate::controls::{self, ControlList, LastCallCard, LiveChart, StatusTable};
@@ -18,7 +19,6 @@ use crate::state::catalog;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
-use crate::what_if::TestDesignButton;
 use crate::widgets::translation::{phrase, replaced};
 
 /// The text, the controls and the last call of a playground. In a small window, only the main controls stand
@@ -69,7 +69,7 @@ pub(super) fn PlaygroundColumn(
                 <ControlList/>
                 <LiveChart/>
                 <StatusTable/>
-                <Show when=move || has_derived_table.get()><TestDesignButton/></Show>
+                <Show when=move || has_derived_table.get()><DesignButtons/></Show>
             </div>
             <div class="playground__foot" hidden=is_typing><LastCallCard/></div>
             {replaced(move || way_on(player, playground.get()?.as_ref(), shows_ideas))}

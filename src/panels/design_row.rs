@@ -1,12 +1,12 @@
-//! The row above the console, for those who build there: *What works now*, and *Test this design*.
+//! The row above the console, for those who build there: *What works now*, *Test this design* and *Export*.
 
 use leptos::prelude::*;
 use windtunnel_shapes::html;
 use windtunnel_text::count;
 
+use crate::actions::design_buttons::DesignButtons;
 use crate::browser::url_options::UrlOptions;
 use crate::state::handle::PlayerHandle;
-use crate::what_if::TestDesignButton;
 use crate::widgets::svg::optional_markup;
 use crate::widgets::toggles::Disclosure;
 use crate::widgets::translation::phrase;
@@ -30,7 +30,7 @@ pub(super) fn DesignRow() -> impl IntoView {
         <Show when=move || has_table.get()>
             <div class="design-row">
                 <Disclosure open class="btn ghost">{move || phrase(label.get())}</Disclosure>
-                <TestDesignButton/>
+                <DesignButtons/>
                 <Show when=move || open.get()>
                     <div class="design-row__table" role="group" aria-label="What works now" tabindex="0">
                         {optional_markup(move || Some(html::status_table(&*table.get()?, None)))}

@@ -1,4 +1,4 @@
-//! *Test this design*: its button, and the dialog with the table of what each fault has done.
+//! *Test this design*: the dialog with the table of what each fault has done.
 
 use std::sync::Arc;
 
@@ -12,39 +12,9 @@ use windtunnel_text::{count, grouped};
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;
 use crate::browser::focus;
-use crate::browser::url_options::UrlOptions;
 use crate::state::handle::PlayerHandle;
-use crate::state::loader::Loader;
-use crate::state::panels::Panels;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::translation::{phrase, replaced};
-
-/// The button that opens the dialog. A lesson has tests of its own, and an embed has no dialogs.
-#[component]
-pub(crate) fn TestDesignButton(
-    /// Notified first, to close the menu that has the button.
-    #[prop(optional)]
-    done: Option<Trigger>,
-) -> impl IntoView {
-    let open = expect_context::<Panels>().design_test;
-    let in_lesson = expect_context::<Loader>().in_lesson;
-    let is_embed = UrlOptions::read().embed;
-    let show = move |_| {
-        if let Some(done) = done {
-            done.notify();
-        }
-        // The menu's button has the focus before the dialog opens, and gets it back afterwards.
-        request_animation_frame(move || open.set(true));
-    };
-    view! {
-        <Show when=move || !is_embed && !in_lesson.get()>
-            <button type="button" class="btn test-design" aria-haspopup="dialog" on:click=show>
-                "Test this design"
-            </button>
-        </Show>
-    }
-    .into_any()
-}
 
 /// The dialog. The test runs while it is open.
 #[component]

@@ -8,7 +8,7 @@ mod scoreboard;
 mod slide;
 mod switch;
 
-pub(crate) use design_test::{DesignTestDialog, TestDesignButton};
+pub(crate) use design_test::DesignTestDialog;
 pub(crate) use menu::WhatIfMenu;
 pub(crate) use outcomes::Outcomes;
 pub(crate) use scoreboard::Scoreboard;

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, enter, more, open, openTab, output, visit } from "./support/page.mjs";
+import { button, enter, open, openTab, output, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const LIST_ZIP = `
@@ -34,7 +34,7 @@ test("a design is exported, opens in the editor, and comes back by its script", 
     `cli-eu-west> nats stream add COPY --mirror '{"name":"ORDERS","domain":"us-east"}' --defaults`,
   );
 
-  await more(page, "Export");
+  await button(page, "Export").click();
   const dialog = page.getByRole("dialog", { name: "Export" });
   await dialog.getByRole("combobox").selectOption("jetstream/eu-west-COPY.json");
   const shown = await dialog.getByRole("textbox").inputValue();

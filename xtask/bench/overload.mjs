@@ -146,6 +146,17 @@ const TRIES = [
     },
   },
   {
+    name: "the export of that design, until its zip is downloaded",
+    async act(page) {
+      await visit(page, `${host.url}?link#s=${readFileSync(DESIGN, "utf8").trim()}`);
+      await openTab(page, "Console");
+      const start = Date.now();
+      await button(page, "Export").click();
+      await Promise.all([page.waitForEvent("download"), button(page, /^Download/).click()]);
+      return `${((Date.now() - start) / 1000).toFixed(1)} s`;
+    },
+  },
+  {
     name: "a what-if of 10,000 publishes",
     async act(page) {
       await timed(page, BURST);
