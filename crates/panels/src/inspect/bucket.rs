@@ -22,7 +22,7 @@ pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
     let bucket = Bucket::from_stream(stream);
     let state = stream_content::state(stream);
     vec![
-        stat("keys", bucket.live()),
+        stat("keys", grouped(bucket.live)),
         // Counts values as the API does: with history and markers.
         stat("values", grouped(state.messages)),
         stat("revision", grouped(state.last_seq)),
@@ -47,7 +47,7 @@ pub(super) fn sections(
     };
     let losses = RefusedUpdate::all(names, view.name, &bucket);
     let rejected = (!losses.is_empty()).then(|| rejected_updates(names, &losses));
-    entries::sections(names, view, contents, rejected, bucket.left_out)
+    entries::sections(names, view, contents, rejected, bucket.left_out, "older key")
 }
 
 fn key_entry(names: Names<'_>, view: &StreamView<'_>, stream: &Stream, key: &Key) -> StoredEntry {

@@ -10,20 +10,21 @@ use windtunnel_text::count;
 
 use super::parts::{row, table};
 
-/// Returns the contents, another section, the watchers, and a note with the number of older messages that
-/// were not searched.
+/// Returns the contents, another section, the watchers, and a note with the number of keys or objects that
+/// are left out.
 pub(super) fn sections(
     names: Names<'_>,
     view: &StreamView<'_>,
     contents: Section,
     extra: Option<Section>,
     left_out: u64,
+    noun: &str,
 ) -> Vec<Section> {
     let mut sections = vec![contents];
     sections.extend(extra);
     sections.push(watchers(names, view));
     if left_out > 0 {
-        let text = format!("Not searched: {}.", count(left_out, "older message"));
+        let text = format!("Not listed: {}.", count(left_out, noun));
         sections.push(Section::Note(text));
     }
     sections

@@ -17,7 +17,7 @@ use super::parts::{badge, fact, facts, stat};
 const MAX_CHUNKS_SHOWN: usize = 32;
 
 pub(super) fn stats(stream: &Stream) -> Vec<Stat> {
-    let store = ObjectStore::from_stream(stream);
+    let store = ObjectStore::whole(stream);
     let state = stream_content::state(stream);
     let chunks: usize = store.objects.iter().map(|object| object.chunks.len()).sum();
     let orphans: usize = store.orphans.iter().map(|upload| upload.chunks.len()).sum();
@@ -45,7 +45,7 @@ pub(super) fn sections(
         more: total.saturating_sub(max_rows),
         empty: "No objects. To add one, press Put object.",
     };
-    entries::sections(names, view, contents, None, store.left_out)
+    entries::sections(names, view, contents, None, store.left_out, "older object")
 }
 
 fn object_entry(names: Names<'_>, view: &StreamView<'_>, object: &Object) -> StoredEntry {

@@ -228,8 +228,9 @@ fn download(
     transfer
 }
 
-/// Returns `count` flags that mark chunks as present, capped at the number of messages that are read of a
-/// store.
+/// Returns `count` flags that mark chunks as present. They are capped, because a meta message can claim any
+/// number.
 fn all_chunks(count: u64) -> Vec<bool> {
-    vec![true; count.min(windtunnel_engine::world::bucket::MAX_READ_MESSAGES as u64) as usize]
+    const MAX_CHUNKS: u64 = 100_000;
+    vec![true; count.min(MAX_CHUNKS) as usize]
 }

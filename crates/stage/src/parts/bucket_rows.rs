@@ -57,6 +57,8 @@ pub(super) struct Contents {
     /// The stream's slot in its cluster.
     pub(super) slot: usize,
     pub(super) entries: Vec<Entry>,
+    /// The number of keys or objects that are not among `entries`.
+    pub(super) left_out: u64,
     /// The rows of the entries, and of entries that no longer exist.
     pub(super) rows: Vec<Row>,
 }
@@ -142,7 +144,7 @@ pub(super) fn contents(
 ) -> Vec<Contents> {
     let contents_of = |&StreamPlace { stream, slot }: &StreamPlace<'_>| {
         let kind = BucketKind::from_config(stream.config()?)?;
-        let mut entries = match kind {
+        let (mut entries, left_out) = match kind {
             BucketKind::Bucket(_) => keys(names, stream, stream.best()?.stream),
             BucketKind::Store(_) => objects(names.world(), stream, stream.best()?.stream),
         };
@@ -152,7 +154,7 @@ pub(super) fn contents(
         let is_upload = |id: &str| matches!(kind, BucketKind::Store(_)) && is_nuid(id);
         let (_, place) = slots.stream(stream.cluster, stream.name)?;
         let rows = place.rows(&ids, names.trace().len(), is_upload).to_vec();
-        Some(Contents { cluster: stream.cluster, slot, entries, rows })
+        Some(Contents { cluster: stream.cluster, slot, entries, left_out, rows })
     };
     placed.iter().filter_map(contents_of).collect()
 }
@@ -162,17 +164,17 @@ fn is_nuid(id: &str) -> bool {
     id.len() == NUID_LENGTH && id.bytes().all(|letter| letter.is_ascii_alphanumeric())
 }
 
-fn keys(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry> {
+fn keys(names: Names<'_>, owner: &StreamView<'_>, stream: &Stream) -> (Vec<Entry>, u64) {
     let bucket = Bucket::from_stream(stream);
     let losses = RefusedUpdate::all(names, owner.name, &bucket);
     let entry = |key: Key| {
         let key_losses = losses.iter().filter(|(lost_key, _)| *lost_key == key.name);
         Entry::Key { too_late: key_losses.map(|(_, loss)| loss.by).collect(), key }
     };
-    bucket.keys.into_iter().map(entry).collect()
+    (bucket.keys.into_iter().map(entry).collect(), bucket.left_out)
 }
 
-fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry> {
+fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> (Vec<Entry>, u64) {
     let store = ObjectStore::from_stream(stream);
     let objects = store.objects.into_iter().map(|object| Entry::Object {
         chunks: chunk_sequences(world, owner, &object),
@@ -182,7 +184,7 @@ fn objects(world: &World, owner: &StreamView<'_>, stream: &Stream) -> Vec<Entry>
         let state = upload_state(world, stream, &upload);
         Entry::Upload { upload, state }
     });
-    objects.chain(uploads).collect()
+    (objects.chain(uploads).collect(), store.left_out)
 }
 
 fn upload_state(world: &World, stream: &Stream, upload: &Upload) -> UploadState {

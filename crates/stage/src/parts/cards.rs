@@ -155,7 +155,7 @@ fn visible_rows<'a>(
     let max_rows = if by_id.len() > max_rows { max_rows - 1 } else { max_rows };
     let shown = pick_most_urgent(&candidates, max_rows, |(_, entry)| entry.map(Entry::recency));
     let hidden = by_id.len() - shown.iter().filter(|(_, entry)| entry.is_some()).count();
-    (shown.into_iter().copied().collect(), hidden)
+    (shown.into_iter().copied().collect(), hidden + contents.left_out as usize)
 }
 
 /// Adds the heading of the messages, which begin at `cells_x`, and the line below them.

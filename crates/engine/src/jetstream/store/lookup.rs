@@ -71,6 +71,14 @@ impl MessageStore {
         self.get(seq)
     }
 
+    /// Returns the messages on a literal subject, newest first.
+    pub(crate) fn iter_back_of(&self, subject: &str) -> impl Iterator<Item = &Arc<StoredMessage>> {
+        std::iter::successors(self.last_of(subject), |later| {
+            let entry = self.subjects.get(&*later.subject)?;
+            self.get(self.last_seq_until(entry, later.seq.checked_sub(1)?)?)
+        })
+    }
+
     /// Returns the number of messages on a literal subject.
     pub fn count_of(&self, subject: &str) -> u64 {
         self.subjects.get(subject).map_or(0, |entry| entry.count)

@@ -1,6 +1,5 @@
 //! A key-value bucket: keys, each with the revisions that are still in the stream.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::client::kv::Operation;
@@ -9,8 +8,10 @@ use crate::jetstream::stream::Stream;
 use crate::kernel::{Span, Time};
 use crate::nats::api::StreamConfig;
 
-use super::{MAX_READ_MESSAGES, SubjectKind};
+use super::{MAX_LISTED_SUBJECTS, SubjectKind, last_messages};
 
+/// The most revisions that are listed of a key. Only a stream that was configured by hand keeps more than 64.
+const MAX_LISTED_REVISIONS: usize = 2_000;
 /// The header with the reason why a server wrote a marker by itself.
 const MARKER_REASON: &str = "Nats-Marker-Reason";
 
@@ -19,8 +20,10 @@ const MARKER_REASON: &str = "Nats-Marker-Reason";
 pub struct Bucket {
     /// Its keys by name, without those that have no revision left.
     pub keys: Vec<Key>,
-    /// The number of older messages that were not read.
+    /// The number of keys that are not in `keys`, because others have changed more recently.
     pub left_out: u64,
+    /// The number of keys that have a value, including those that are left out.
+    pub live: u64,
 }
 
 /// A key, and its revisions in the stream.
@@ -92,29 +95,26 @@ impl Bucket {
     /// Reads a bucket from its stream.
     pub fn from_stream(stream: &Stream) -> Self {
         let mut bucket = Self::default();
-        let mut keys: BTreeMap<String, Vec<Revision>> = BTreeMap::new();
-        let mut seen = 0;
-        for message in stream.store().iter_back_from(u64::MAX).take(MAX_READ_MESSAGES) {
-            seen += 1;
-            if let Some(SubjectKind::Key { key, .. }) = SubjectKind::parse(&message.subject) {
-                keys.entry(key.to_owned()).or_default().push(Revision::from_message(message));
+        for last in last_messages(stream) {
+            let Some(SubjectKind::Key { key, .. }) = SubjectKind::parse(&last.subject) else {
+                continue;
+            };
+            bucket.live += u64::from(Revision::from_message(last).operation == Operation::Put);
+            if bucket.keys.len() == MAX_LISTED_SUBJECTS {
+                bucket.left_out += 1;
+                continue;
             }
-        }
-        bucket.left_out = stream.store().len().saturating_sub(seen);
-        for (name, mut revisions) in keys {
+            let messages = stream.store().iter_back_of(&last.subject).take(MAX_LISTED_REVISIONS);
+            let mut revisions: Vec<Revision> = messages.map(Revision::from_message).collect();
             revisions.reverse();
-            bucket.keys.push(Key { name, revisions });
+            bucket.keys.push(Key { name: key.to_owned(), revisions });
         }
+        bucket.keys.sort_by(|a, b| a.name.cmp(&b.name));
         bucket
     }
 
     /// Returns a key.
     pub fn key(&self, name: &str) -> Option<&Key> {
         self.keys.iter().find(|key| key.name == name)
-    }
-
-    /// Returns the number of keys that have a value.
-    pub fn live(&self) -> usize {
-        self.keys.iter().filter(|key| key.is_live()).count()
     }
 }

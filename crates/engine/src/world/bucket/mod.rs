@@ -4,14 +4,26 @@
 mod keys;
 mod objects;
 
+use std::cmp::Reverse;
+use std::sync::Arc;
+
 use crate::client::object;
+use crate::jetstream::store::StoredMessage;
+use crate::jetstream::stream::Stream;
 use crate::nats::api::StreamConfig;
 
 pub use keys::{Bucket, Key, Revision};
 pub use objects::{Object, ObjectStore, Upload};
 
-/// The maximum number of messages, newest first, that are read to list a bucket or an object store.
-pub const MAX_READ_MESSAGES: usize = 2_000;
+/// The most subjects that are listed of a bucket or an object store. A key has one, and an object two.
+pub const MAX_LISTED_SUBJECTS: usize = 2_000;
+
+/// Returns the last message on each subject of a stream, newest first.
+fn last_messages(stream: &Stream) -> Vec<&Arc<StoredMessage>> {
+    let mut messages: Vec<_> = stream.store().last_per_subject(">", u64::MAX).collect();
+    messages.sort_unstable_by_key(|message| Reverse(message.seq));
+    messages
+}
 
 /// What a stream is used for: a key-value bucket or an object store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use crate::client::object::ObjectInfo;
 use crate::jetstream::store::StoredMessage;
 use crate::jetstream::stream::Stream;
 
-use super::{MAX_READ_MESSAGES, SubjectKind};
+use super::{MAX_LISTED_SUBJECTS, SubjectKind, last_messages};
 
 /// A store at one moment.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -17,7 +17,7 @@ pub struct ObjectStore {
     pub objects: Vec<Object>,
     /// Chunks that belong to no object, by upload, oldest first.
     pub orphans: Vec<Upload>,
-    /// The number of older messages that were not read.
+    /// The number of objects that are not in `objects`, because others have changed more recently.
     pub left_out: u64,
 }
 
@@ -54,44 +54,54 @@ impl Object {
 }
 
 impl ObjectStore {
-    /// Reads an object store from its stream.
+    /// Reads the latest objects and orphans of a store, each with all its chunks.
     pub fn from_stream(stream: &Stream) -> Self {
+        Self::read(stream, MAX_LISTED_SUBJECTS)
+    }
+
+    /// Reads all of a store, for counts. This takes too long for each picture.
+    pub fn whole(stream: &Stream) -> Self {
+        Self::read(stream, usize::MAX)
+    }
+
+    fn read(stream: &Stream, max_subjects: usize) -> Self {
         let mut store = Self::default();
-        let mut uploads: BTreeMap<String, Upload> = BTreeMap::new();
-        let mut seen = 0;
-        for message in stream.store().iter_back_from(u64::MAX).take(MAX_READ_MESSAGES) {
-            seen += 1;
+        // The last chunk of each upload, with its rank among the subjects.
+        let mut uploads: BTreeMap<&str, (usize, &StoredMessage)> = BTreeMap::new();
+        for (rank, message) in last_messages(stream).into_iter().enumerate() {
             match SubjectKind::parse(&message.subject) {
+                Some(SubjectKind::Meta { .. }) if rank >= max_subjects => store.left_out += 1,
                 Some(SubjectKind::Meta { object, .. }) => store.objects.push(Object {
                     name: object,
                     meta: Arc::clone(message),
                     info: ObjectInfo::read(&message.payload, Dialect::Python).unwrap_or_default(),
                     chunks: Vec::new(),
                 }),
-                Some(SubjectKind::Chunk { nuid, .. }) => {
-                    let upload = uploads.entry(nuid.to_owned()).or_insert_with(|| Upload {
-                        nuid: nuid.to_owned(),
-                        chunks: Vec::new(),
-                        bytes: 0,
-                    });
-                    upload.chunks.push(message.seq);
-                    upload.bytes += message.payload.len() as u64;
-                }
+                Some(SubjectKind::Chunk { nuid, .. }) => _ = uploads.insert(nuid, (rank, message)),
                 _ => {}
             }
         }
-        store.left_out = stream.store().len().saturating_sub(seen);
-        for upload in uploads.values_mut() {
+        let read_upload = |nuid: &str, last: &StoredMessage| {
+            let mut upload = Upload { nuid: nuid.to_owned(), chunks: Vec::new(), bytes: 0 };
+            for chunk in stream.store().iter_back_of(&last.subject) {
+                upload.chunks.push(chunk.seq);
+                upload.bytes += chunk.payload.len() as u64;
+            }
             upload.chunks.reverse();
-        }
-        for object in &mut store.objects {
-            // A deleted object keeps the id of its upload, whose chunks are to be removed.
-            let owned = if object.info.deleted { None } else { uploads.remove(&object.info.nuid) };
-            if let Some(upload) = owned {
-                object.chunks = upload.chunks;
+            upload
+        };
+        // A deleted object keeps the id of its upload, whose chunks are to be removed.
+        for object in store.objects.iter_mut().filter(|object| !object.info.deleted) {
+            if let Some((_, last)) = uploads.remove(object.info.nuid.as_str()) {
+                object.chunks = read_upload(&object.info.nuid, last).chunks;
             }
         }
-        store.orphans = uploads.into_values().collect();
+        // A meta message follows its chunks, so only older chunks can belong to an object that is left out.
+        for (nuid, (rank, last)) in uploads {
+            if rank < max_subjects {
+                store.orphans.push(read_upload(nuid, last));
+            }
+        }
         store.orphans.sort_by_key(|upload| upload.chunks.first().copied());
         store.objects.sort_by(|a, b| a.name.cmp(&b.name));
         store

@@ -147,3 +147,31 @@ fn the_highest_lag_is_what_a_promotion_leaves_behind() {
     let results = world.results();
     assert_eq!((results.count(Count::LeftBehind), results.peak(Measure::TrueLag)), (3, Some(3.0)));
 }
+
+#[test]
+fn a_large_object_is_whole_and_leaves_an_older_one_in_its_row() {
+    let world = world_after(&[
+        "object add o",
+        "object put o --name small --size 10B",
+        "object put o --name video --size 2561B --chunk-size 1B",
+    ]);
+    let mut player = Player::new(world);
+    let rows = player.stream_row("OBJ_o").card.unwrap().rows;
+    let rows: Vec<&str> = rows.iter().map(|row| row.a11y.as_str()).collect();
+    let [small, video] = rows[..] else { panic!("{rows:?}") };
+    assert_contains(small, "1 chunk");
+    assert_contains(video, "2,561 chunks");
+    assert!(!video.contains("missing"), "{video}");
+}
+
+#[test]
+fn keys_that_are_not_listed_are_still_counted() {
+    let world =
+        world_after(&["kv add b", "pub '$KV.b.k{{Count}}' x --count 2501", "kv del b k1 -f"]);
+    let mut player = Player::new(world);
+    let card = player.stream_row("KV_b").card.unwrap();
+    let hidden = windtunnel_text::grouped(2_501 - card.rows.len() as u64);
+    assert_eq!(card.more.unwrap().text, format!("+{hidden} more keys"));
+    player.click(stream_in(US, "KV_b"));
+    assert_eq!(player.view_model().inspection.unwrap().stats[0].value, "2,500");
+}

@@ -149,7 +149,7 @@ pub(super) fn orphaned_chunks(run: &SettledRun) -> Readings {
     let mut uploads = Vec::new();
     for stream in run.world.streams().iter().filter(|stream| stream.name.starts_with("OBJ_")) {
         let Some(replica) = stream.best() else { continue };
-        for upload in ObjectStore::from_stream(replica.stream).orphans {
+        for upload in ObjectStore::whole(replica.stream).orphans {
             uploads.push((RowSubject::Stream(stream.key()), upload.chunks.len() as u64));
         }
     }

@@ -1,8 +1,11 @@
 //! The chunks of an object in their order, with those that its stream no longer has.
 
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::world::bucket::{MAX_READ_MESSAGES, Object};
+use windtunnel_engine::world::bucket::Object;
 use windtunnel_engine::world::{StreamView, World};
+
+/// The most sequences before a meta message that are searched for its missing chunks.
+const MAX_SEARCHED: usize = 2_000;
 
 /// Returns the sequence of each chunk of an object; none for one that is missing. A missing chunk that the
 /// world no longer remembers comes first, as limits remove the oldest messages.
@@ -16,9 +19,9 @@ pub fn chunk_sequences(world: &World, store: &StreamView<'_>, object: &Object) -
         let tracked = world.tracked_at(&stream, *seq, Time::MAX);
         tracked.is_some_and(|(_, message)| message.subject.ends_with(&object.info.nuid))
     };
-    let count = object.info.chunks.min(MAX_READ_MESSAGES as u64) as usize;
-    let missing = count.saturating_sub(object.chunks.len());
-    let earlier = (1..object.meta.seq).rev().take(MAX_READ_MESSAGES);
+    let missing = object.info.chunks.saturating_sub(object.chunks.len() as u64);
+    let missing = missing.min(MAX_SEARCHED as u64) as usize;
+    let earlier = (1..object.meta.seq).rev().take(MAX_SEARCHED);
     let gone = earlier.filter(|seq| object.chunks.binary_search(seq).is_err()).filter(was_chunk);
     let mut known: Vec<(u64, bool)> = gone.take(missing).map(|seq| (seq, false)).collect();
     let forgotten = missing - known.len();
