@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_lesson::controls::{Control, ControlKind, ControlState};
+use windtunnel_lesson::controls::{ControlKind, ControlState};
 use windtunnel_model::controls::ControlsView;
 
 use super::script::Script;
@@ -60,7 +60,7 @@ pub(super) fn follow(script: &mut Script, name: &str) -> Option<&'static str> {
             said_from = script.text.len();
             let view = controls_of(script);
             let label = action.split(" with ").next().unwrap().split(" (").next().unwrap();
-            match view.shown().find(|(index, it)| shown_label(it, &view.states[*index]) == label) {
+            match view.shown().find(|(index, it)| it.label_in(&view.states[*index]) == label) {
                 Some((_, control)) => script.add(&line.replacen(label, &control.label, 1)),
                 None => missing = missing.or(Some(line)),
             }
@@ -72,14 +72,4 @@ pub(super) fn follow(script: &mut Script, name: &str) -> Option<&'static str> {
         }
     }
     missing
-}
-
-/// Returns the words that stand on a control in this state.
-pub(super) fn shown_label<'a>(control: &'a Control, state: &ControlState) -> &'a str {
-    match (&control.kind, state) {
-        (ControlKind::Switch(switch), ControlState::Switch(true)) => {
-            switch.label_when_on.as_deref().unwrap_or(&control.label)
-        }
-        _ => &control.label,
-    }
 }

@@ -18,7 +18,6 @@ use windtunnel_player::{Player, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 use windtunnel_testing::{read_content, worlds};
 
-use super::instruction::shown_label;
 use super::steps::{Place, Steps};
 use super::writer::Writer;
 
@@ -167,7 +166,7 @@ fn write_controls(writer: &mut Writer) {
     let mut labels = Vec::new();
     for (index, control) in view.shown().filter(|(_, it)| !it.actions.is_empty()) {
         let busy = if view.busy.contains(&index) { " (busy)" } else { "" };
-        labels.push(format!("{}{busy}", shown_label(control, &view.states[index])));
+        labels.push(format!("{}{busy}", control.label_in(&view.states[index])));
     }
     if view.is_spent {
         labels.push("Start again".to_owned());

@@ -26,15 +26,26 @@ pub struct Captions {
     pub all: Vec<AuthorCaption>,
 }
 
-/// A line `caption:`, with its lines `when:`.
+/// A line `caption:`, with its lines `after:` and `when:`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct AuthorCaption {
     /// The line of the file.
     pub line: u32,
     /// Its words and placeholders.
     pub sentence: Vec<Phrase>,
+    /// The labels of the controls of which one must have been used last; empty if any press will do, or none.
+    pub after: Vec<ControlLabel>,
     /// The conditions; all must hold. Events, `elapsed` and `before` count from the last press.
     pub when: Vec<Condition>,
+}
+
+/// A line `after:`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ControlLabel {
+    /// The line of the file.
+    pub line: u32,
+    /// The words that stood on the control when it was used.
+    pub label: String,
 }
 
 /// The captions that are true at one moment, by their indices in the block.
@@ -159,9 +170,11 @@ impl AuthorCaption {
             .any(|query| asks_for_failure(query) && query.answer(world, press).is_truthy())
     }
 
-    /// Returns whether its conditions hold, and each placeholder has a value.
+    /// Returns whether it belongs to the press, its conditions hold, and each placeholder has a value.
     fn is_true(&self, world: &World, press: &Context) -> bool {
-        self.when.iter().all(|condition| condition.holds(world, press))
+        let is_pressed = |it: &ControlLabel| press.control.as_ref() == Some(&it.label);
+        (self.after.is_empty() || self.after.iter().any(is_pressed))
+            && self.when.iter().all(|condition| condition.holds(world, press))
             && self.placeholders().all(|query| query.answer(world, press) != ConditionValue::None)
     }
 
@@ -188,7 +201,8 @@ impl AuthorCaption {
 
     fn depends_on_press(&self) -> bool {
         let mut tests = self.when.iter().flat_map(|condition| &condition.tests);
-        tests.any(|test| matches!(test.right, Some((_, Term::Before(_)))))
+        !self.after.is_empty()
+            || tests.any(|test| matches!(test.right, Some((_, Term::Before(_)))))
             || self.queries().any(|query| matches!(query, Query::Event { .. } | Query::Elapsed))
             || self.sentence.iter().any(|phrase| matches!(phrase, Phrase::Messages(_)))
     }

@@ -81,6 +81,8 @@ pub struct Context {
     pub at: Time,
     /// The world at that moment.
     pub before: World,
+    /// For a caption, the label that stood on the control that was used then; none for any other action.
+    pub control: Option<String>,
     /// The things the learner has looked at since.
     pub looked: Vec<ViewedItem>,
     /// True if the counts of *Results* begin at that moment too, and not with the run.
@@ -95,6 +97,7 @@ impl Context {
             counted: Vec::new(),
             at: world.now(),
             before: world.clone(),
+            control: None,
             looked: Vec::new(),
             restarts_results: false,
         }

@@ -173,10 +173,26 @@ impl Control {
         self.kind.takes_value() && !self.actions.is_empty()
     }
 
+    /// Returns its label and, for a switch that has two, the other one.
+    pub fn labels(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(self.label.as_str()).chain(self.label_when_on())
+    }
+
     /// Returns whether these words stand on it, for a switch in either state.
     pub fn has_label(&self, label: &str) -> bool {
-        let label_when_on = self.kind.switch().and_then(|it| it.label_when_on.as_deref());
-        self.label == label || label_when_on == Some(label)
+        self.labels().any(|it| it == label)
+    }
+
+    /// Returns the words that stand on it in a state.
+    pub fn label_in(&self, state: &ControlState) -> &str {
+        match (self.label_when_on(), state) {
+            (Some(label), ControlState::Switch(true)) => label,
+            _ => &self.label,
+        }
+    }
+
+    fn label_when_on(&self) -> Option<&str> {
+        self.kind.switch()?.label_when_on.as_deref()
     }
 
     /// Returns the choices among its requirements.

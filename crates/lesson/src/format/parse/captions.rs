@@ -1,9 +1,13 @@
-//! Parses a `captions` block: a line for each caption, and below it the conditions under which it is true.
+//! Parses a `captions` block: a line for each caption, and below it the presses and conditions to which it
+//! belongs.
+
+use windtunnel_text::list;
 
 use super::{Line, sentence};
-use crate::format::captions::{AuthorCaption, Captions};
+use crate::format::captions::{AuthorCaption, Captions, ControlLabel};
 use crate::format::condition::{Condition, Query};
-use crate::format::error::{AtLine, ParseResult, bail};
+use crate::format::controls::{Control, Controls};
+use crate::format::error::{AtLine, Diagnostic, ParseResult, bail};
 use crate::format::sentence::Phrase;
 
 /// The most captions in a block.
@@ -27,20 +31,28 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Captions> {
             ("caption", "", _) => {
                 bail!(line, "write the sentence after caption:, on the same line")
             }
-            ("caption", _, Some(last)) if last.when.is_empty() => bail!(
+            ("caption", _, Some(last)) if last.when.is_empty() && last.after.is_empty() => bail!(
                 line,
                 "this caption can never appear, because the one above it has no when: line, and so is \
                  always true; put that one last"
             ),
             ("caption", words, _) => {
                 let sentence = sentence::read(line, words)?;
-                all.push(AuthorCaption { line, sentence, when: Vec::new() });
+                all.push(AuthorCaption { line, sentence, after: Vec::new(), when: Vec::new() });
             }
             ("when", condition, Some(last)) => {
                 last.when.push(Condition::parse(condition, line).at_line(line)?);
             }
-            ("when", _, None) => bail!(line, "when: belongs below a line caption: SENTENCE"),
-            _ => bail!(line, "write caption: SENTENCE or when: CONDITION, not {text:?}"),
+            ("after", label, Some(last)) => {
+                last.after.push(ControlLabel { line, label: label.to_owned() });
+            }
+            ("when" | "after", _, None) => {
+                bail!(line, "{key}: belongs below a line caption: SENTENCE")
+            }
+            _ => bail!(
+                line,
+                "write caption: SENTENCE, after: LABEL or when: CONDITION, not {text:?}"
+            ),
         }
     }
     if let Some(extra) = all.get(MAX_CAPTIONS) {
@@ -50,6 +62,20 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Captions> {
         check(caption)?;
     }
     Ok(Captions { all })
+}
+
+/// Returns an error for the first line `after:` that names none of the controls that run a command.
+pub(super) fn unknown_label(captions: &Captions, controls: &Controls) -> Option<Diagnostic> {
+    let usable = controls.all.iter().filter(|control| !control.actions.is_empty());
+    let mut labels: Vec<&str> = usable.flat_map(Control::labels).collect();
+    let mut named = captions.all.iter().flat_map(|caption| &caption.after);
+    let ControlLabel { line, label } = named.find(|it| !labels.contains(&it.label.as_str()))?;
+    labels.dedup();
+    let mut what = format!("no control that runs a command has the label {label:?}");
+    if !labels.is_empty() {
+        what.push_str(&format!("; write one after: line for each, from {}", list(&labels)));
+    }
+    Some(Diagnostic::new(*line, what))
 }
 
 /// Checks that a caption fits below a figure, and is quick to evaluate.
@@ -94,6 +120,7 @@ mod tests {
         let lists = format!("caption: {}", "{which published}".repeat(MAX_QUERIES + 1));
         for (text, line, what) in [
             ("when: elapsed", 1, "below a line caption"),
+            ("after: Put", 1, "below a line caption"),
             ("The stream is full.", 1, "write caption: SENTENCE"),
             ("caption:", 1, "on the same line"),
             ("caption: A|caption: B", 2, "put that one last"),

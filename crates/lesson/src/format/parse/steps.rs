@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag};
 
-use super::{Line, block, markdown, what_if};
+use super::{Line, block, captions, markdown, what_if};
 use crate::format::error::{Diagnostic, ParseResult, bail};
 use crate::format::model::{Item, LessonStep, Part, Show};
 use crate::format::what_if::PreparedWhatIf;
@@ -58,6 +58,13 @@ fn playground_errors(step: &LessonStep) -> Vec<Diagnostic> {
                 "a figure or playground has text, one controls block, and at most one block each of \
                  captions, chart and status; for other blocks, begin a step with ##",
             )),
+        }
+    }
+    for item in &step.items {
+        if let Part::Captions(written) = &item.part
+            && let Some(controls) = step.controls_until(usize::MAX)
+        {
+            errors.extend(captions::unknown_label(written, controls));
         }
     }
     if !has_controls {

@@ -50,6 +50,8 @@ impl PressError {
 #[derive(Debug, Clone)]
 pub struct Press {
     control: Option<usize>,
+    /// The words that stood on the control; `None` if it has no control.
+    label: Option<String>,
     /// The user's change, in a few words; `None` if it has no control.
     change: Option<String>,
     /// The apps that run its commands.
@@ -96,8 +98,16 @@ impl Controls {
         let script = Script::new(filled, TIMEOUTS);
         let change = Some(placeholders.describe_change());
         let apps = apps_of(actions, console).map(str::to_owned).collect();
-        let press =
-            Press { control: Some(index), change, apps, script, final_inputs: Vec::new(), context };
+        let label = Some(control.label_in(&control.state(world, &context)).to_owned());
+        let press = Press {
+            control: Some(index),
+            label,
+            change,
+            apps,
+            script,
+            final_inputs: Vec::new(),
+            context,
+        };
         // The first command is tried on copies, because the console would keep its error.
         let trial = press.clone().poll(&mut console.clone(), world);
         trial.map_err(|refusal| PressError { is_answer: false, ..refusal })?;
@@ -126,6 +136,7 @@ impl Press {
         let script = Script::new(actions, TIMEOUTS);
         Self {
             control: None,
+            label: None,
             change: None,
             apps: BTreeSet::new(),
             script,
@@ -181,6 +192,11 @@ impl Press {
             ScriptError::NotReady => late("the servers are ready"),
         };
         PressError { control: self.control, why, is_answer: true, client }
+    }
+
+    /// Returns the words that stood on its control; `None` if it has no control.
+    pub fn label(&self) -> Option<&str> {
+        self.label.as_deref()
     }
 
     /// Returns what the user has changed, in a few words such as "2 s"; `None` if it has no control.

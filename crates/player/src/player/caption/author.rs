@@ -47,7 +47,11 @@ impl<'a> AuthorCaptions<'a> {
         if playback.policy().tells_hops() || playback.timeline.is_following() {
             return None;
         }
-        let since_press = playback.timeline.since_press(captions);
+        let since_press = if playback.shows_flow_of_press() {
+            playback.timeline.since_press(captions)
+        } else {
+            SincePress::without_press(captions, playback.world())
+        };
         Some(Self { captions, world: playback.world(), since_press })
     }
 

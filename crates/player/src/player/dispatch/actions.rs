@@ -92,7 +92,10 @@ impl Player {
     /// Applies the first inputs of an action, and decides whether playback goes on after its effects.
     fn perform(&mut self, action: Action, was_playing: bool) {
         let busy_before: Vec<ProcId> = busy_apps(self.world()).collect();
-        self.playback.note_press();
+        self.playback.note_press(match &action {
+            Action::Press(press) => press.label(),
+            _ => None,
+        });
         match action {
             Action::Click(input) => self.console.echo_and_apply(input, &mut self.playback),
             Action::Program(inputs) => self.playback.apply_inputs(inputs),

@@ -28,7 +28,7 @@ impl Player {
     pub(crate) fn take_playground_of(&mut self, other: &Self) {
         if let Some(playground) = other.playback.playground() {
             self.set_playground(Arc::clone(playground));
-            self.playback.set_choices(&other.playback.choices);
+            self.playback.set_choices(other.playback.choices());
         }
     }
 

@@ -40,7 +40,7 @@ impl Playback {
         let step = self.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
         let of_step = step.and_then(|step| step.show.streams.as_ref());
         of_step
-            .or_else(|| self.controls()?.shown_names(&self.choices))
+            .or_else(|| self.controls()?.shown_names(self.choices()))
             .or(self.flows.names.as_ref())
     }
 
@@ -58,33 +58,55 @@ impl Playback {
         pending
     }
 
+    /// Returns the values of the sliders that decide what is shown. They go back with the timeline, except in
+    /// a lesson, whose highlights always play in the past.
+    pub(crate) fn choices(&self) -> &Values {
+        if self.timeline.at_head() || self.has_chosen_in_past || self.playthrough().is_some() {
+            return &self.latest_choices;
+        }
+        self.timeline.press_choices().unwrap_or(&self.latest_choices)
+    }
+
+    /// Returns whether the stage shows what it showed at the last press before the cursor.
+    pub(crate) fn shows_flow_of_press(&self) -> bool {
+        self.timeline.press_choices().is_none_or(|choices| self.shows_flow_of(choices))
+    }
+
+    fn shows_flow_of(&self, choices: &Values) -> bool {
+        let names = |choices| self.controls().and_then(|it| it.shown_names(choices));
+        names(choices) == names(self.choices())
+            && choices.get(FlowChoices::NAME) == self.choices().get(FlowChoices::NAME)
+    }
+
     /// Moves a slider that decides what is shown.
     pub(crate) fn choose(&mut self, name: String, value: String) {
-        let mut chosen = self.choices.clone();
+        let before = self.choices().clone();
+        self.timeline.keep_first_choices(&before);
+        self.has_chosen_in_past = !self.timeline.at_head();
+        let mut chosen = before.clone();
         chosen.insert(name, value);
-        let shown_before = self.shown_names().cloned();
         self.set_choices(&chosen);
-        // The caption of the last press would be about a flow that is no longer in the picture.
-        if self.shown_names() != shown_before.as_ref() && self.timeline.at_head() {
-            self.note_press();
+        // The timeline remembers from which moment on the other flow was shown.
+        if !self.shows_flow_of(&before) && self.timeline.at_head() {
+            self.note_press(None);
         }
     }
 
     /// Returns the state of the control with this index, if it is a switch that is shown.
     pub(crate) fn switch_state(&self, index: usize) -> Option<ControlState> {
-        let states = self.controls()?.states(self.world(), &self.choices);
+        let states = self.controls()?.states(self.world(), self.choices());
         states.into_iter().nth(index).filter(|state| matches!(state, ControlState::Switch(_)))
     }
 
-    /// Sets `choices` from `chosen`, keeping only the sliders on which other controls depend, and the
-    /// flow. If `chosen` is empty, clears `choices`.
+    /// Sets the choices from `chosen`, keeping only the sliders on which other controls depend, and the
+    /// flow. If `chosen` is empty, clears them.
     pub(crate) fn set_choices(&mut self, chosen: &Values) {
-        self.choices = match self.controls() {
+        self.latest_choices = match self.controls() {
             Some(controls) if !chosen.is_empty() => controls.choices(chosen),
             _ => Values::new(),
         };
         if let Some(flow) = chosen.get(FlowChoices::NAME) {
-            self.choices.insert(FlowChoices::NAME.to_owned(), flow.clone());
+            self.latest_choices.insert(FlowChoices::NAME.to_owned(), flow.clone());
         }
         self.update_shown_flow();
     }
@@ -94,9 +116,12 @@ impl Playback {
         self.playground()?.captions()
     }
 
-    /// Records that the user acts now, so that the caption answers this action.
-    pub(crate) fn note_press(&mut self) {
-        self.timeline.add_press(self.playground.as_ref().and_then(|it| it.captions()));
+    /// Records that the user acts now, so that the caption answers this action. `control` is the label of the
+    /// control that they use, if it is one.
+    pub(crate) fn note_press(&mut self, control: Option<&str>) {
+        self.has_chosen_in_past = false;
+        let captions = self.playground.as_ref().and_then(|it| it.captions());
+        self.timeline.add_press(control, &self.latest_choices, captions);
     }
 
     /// Records what the new events from `first` on mean for the author's captions.

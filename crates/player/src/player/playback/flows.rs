@@ -61,7 +61,7 @@ impl Playback {
     }
 
     fn has_chosen_all(&self) -> bool {
-        self.choices.get(FlowChoices::NAME).is_some_and(|it| it == FlowChoices::ALL)
+        self.choices().get(FlowChoices::NAME).is_some_and(|it| it == FlowChoices::ALL)
     }
 
     /// Offers these flows, and decides which one is shown.
@@ -86,7 +86,7 @@ impl Playback {
 
     /// Returns the index of the flow with the chosen stream, which may have moved or got a source since.
     fn chosen_among(&self, flows: &[Flow]) -> Option<usize> {
-        let (cluster, name) = self.choices.get(FlowChoices::NAME)?.split_once('/')?;
+        let (cluster, name) = self.choices().get(FlowChoices::NAME)?.split_once('/')?;
         let stream = self.world().stream(self.world().cluster_id(cluster)?, name)?;
         let stream = StreamName { cluster: stream.cluster, name: stream.name.clone() };
         flows.iter().position(|flow| flow.streams.contains(&stream))

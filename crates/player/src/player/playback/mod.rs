@@ -48,8 +48,11 @@ pub struct Playback {
     pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
-    /// The values of the sliders that decide what is shown; empty until the user has moved one.
-    pub(super) choices: Values,
+    /// The latest values of the sliders that decide what is shown; empty until the user has moved one.
+    latest_choices: Values,
+    /// True if the user has chosen in the past, to look at it differently. Until their next action,
+    /// `latest_choices` then apply to every moment.
+    has_chosen_in_past: bool,
     /// The flow that is shown of a world that is too large for the stage.
     pub(super) flows: FlowSelector,
     /// The latest forecast. It is in a `RefCell` because queries that take `&self` fill the cache.
@@ -70,7 +73,8 @@ impl Playback {
             presses: Presses::default(),
             preferences: Preferences::default(),
             playground: None,
-            choices: Values::new(),
+            latest_choices: Values::new(),
+            has_chosen_in_past: false,
             flows: FlowSelector::default(),
             forecast: RefCell::default(),
             wake_at: None,
@@ -250,6 +254,7 @@ impl Playback {
     /// never shown, they are discarded. Otherwise they are kept, and the input goes on a new branch.
     pub(super) fn prepare_for_input(&mut self) {
         self.timeline.stop_following();
+        self.latest_choices = self.choices().clone();
         // The rest of a presentation counts as seen, so that an experiment forks the branch instead of
         // cutting it.
         let is_rest_unseen =

@@ -103,7 +103,7 @@ impl Playback {
     fn run_to(&self, world: &World) -> SavedRun {
         let mut run = SavedRun::new(self.start_topology(), self.inputs(), world)
             .with_untied_inputs(self.timeline.untied_inputs(self.timeline.branch()));
-        run.choices.clone_from(&self.choices);
+        run.choices.clone_from(self.choices());
         run
     }
 

@@ -86,6 +86,25 @@ fn events_and_before_count_from_the_last_press() {
 }
 
 #[test]
+fn a_caption_that_names_controls_applies_only_after_one_of_them() {
+    let mut player = open("caption: Mine.|after: Publish|after: Start|caption: Other.");
+    assert_eq!(player.caption(), "Other.");
+    assert_eq!(press(&mut player, "Publish"), "Mine.");
+    let after_publish = player.world().position();
+    player.run_ok("nats stream ls");
+    assert_eq!(player.caption(), "Other.");
+    player.complete(PlayerCommand::SeekPosition(after_publish));
+    assert_eq!(player.caption(), "Mine.");
+}
+
+#[test]
+fn a_caption_cannot_name_a_control_that_does_not_exist() {
+    let text = format!("{WORLD}\n```captions\ncaption: A.\nafter: Publsh\n```\n");
+    let error = format!("{:?}", Lesson::parse("figure.md", &text).unwrap_err());
+    assert_contains(&error, "from Publish, Miss, Start and Revive");
+}
+
+#[test]
 fn events_are_still_counted_when_the_trace_has_forgotten_them() {
     let playground = with_captions("caption: {event stored}");
     let mut player = Player::new(playground.initial_world().unwrap());

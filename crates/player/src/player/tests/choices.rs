@@ -65,3 +65,34 @@ fn going_back_in_a_lesson_shows_the_streams_of_that_step() {
     player.complete(PlayerCommand::Lesson(LessonCommand::GoTo(0)));
     assert_eq!(streams(&mut player), ["ORDERS", "ORDERS-GLOBAL", "ORDERS-US", "ORDERS-US"]);
 }
+
+#[test]
+fn the_chosen_flow_goes_back_with_the_timeline_and_a_caption_stays_with_its_flow() {
+    let mut player = super::figures::figure("regions-shared");
+    press(&mut player, "Raise the price", &[]);
+    player.watch();
+    let of_prices = player.caption();
+    let after_raise = player.world().position();
+    press(&mut player, "Download in Europe", &[("flow", "Files")]);
+    player.watch();
+    let of_files = player.caption();
+
+    player.complete(PlayerCommand::SeekPosition(after_raise));
+    assert_eq!(streams(&mut player), ["KV_prices"; 2]);
+    assert_eq!(player.caption(), of_prices);
+    player.complete(PlayerCommand::Last);
+    assert_eq!(streams(&mut player), ["OBJ_media"; 2]);
+    assert_eq!(player.caption(), of_files);
+
+    // A press in the past goes on with what is shown there.
+    player.complete(PlayerCommand::SeekPosition(after_raise));
+    press(&mut player, "Raise the price", &[]);
+    player.watch();
+    assert_eq!(streams(&mut player), ["KV_prices"; 2]);
+
+    // The past can be watched with another flow, but not with the captions of the first.
+    player.complete(PlayerCommand::SeekPosition(after_raise));
+    choose(&mut player, "flow", "Files");
+    assert_eq!(streams(&mut player), ["OBJ_media"; 2]);
+    assert_ne!(player.caption(), of_prices);
+}

@@ -12,6 +12,7 @@ use windtunnel_engine::world::World;
 use windtunnel_lesson::PressError;
 use windtunnel_lesson::captions::{Captions, TrueCaptions};
 use windtunnel_lesson::condition::{Context, CountedEvents};
+use windtunnel_lesson::controls::Values;
 use windtunnel_model::Caption;
 
 use super::moments::Moment;
@@ -124,6 +125,8 @@ struct PressRecord {
     number: u64,
     /// The moment from which conditions count; none if there are no author's captions.
     context: Option<Context>,
+    /// The user's choices of what is shown. Before the first press, they are known only if they have changed.
+    choices: Option<Values>,
     failures: Vec<Failure>,
     looks: Vec<Look>,
     marks: Vec<TrackMark>,
@@ -148,6 +151,18 @@ pub(crate) struct SincePress {
     pub(crate) true_captions: TrueCaptions,
 }
 
+impl SincePress {
+    /// Returns the context of a moment that belongs to no press.
+    pub(crate) fn without_press(captions: &Captions, world: &World) -> Self {
+        let context = Context::now(world);
+        Self {
+            true_captions: captions.true_in(world, Some(&context), &TrueCaptions::new()),
+            position: Some(world.position()),
+            context: Some(context),
+        }
+    }
+}
+
 impl PressLog {
     fn last_mut(&mut self) -> &mut PressRecord {
         self.presses.back_mut().unwrap_or(&mut self.start)
@@ -164,13 +179,24 @@ impl PressLog {
 }
 
 impl Timeline {
-    /// Records that the user acts now, so that the conditions of `captions` count from this moment.
-    pub(crate) fn add_press(&mut self, captions: Option<&Captions>) {
-        let number = self.press_number() + 1;
-        let mut press = PressRecord { cursor: self.cursor(), number, ..PressRecord::default() };
+    /// Records that the user acts now, so that the conditions of `captions` count from this moment. `control`
+    /// is the label of the control that they use, if it is one.
+    pub(crate) fn add_press(
+        &mut self,
+        control: Option<&str>,
+        choices: &Values,
+        captions: Option<&Captions>,
+    ) {
+        self.keep_first_choices(choices);
+        let mut press = PressRecord {
+            cursor: self.cursor(),
+            number: self.press_number() + 1,
+            choices: Some(choices.clone()),
+            ..PressRecord::default()
+        };
         if let Some(captions) = captions {
             let world = self.world();
-            let context = Context::now(world);
+            let context = Context { control: control.map(str::to_owned), ..Context::now(world) };
             let earlier = self.since_press(captions).true_captions;
             press.looks.push(Look {
                 position: world.position(),
@@ -185,6 +211,16 @@ impl Timeline {
             presses.pop_front();
         }
         presses.push_back(press);
+    }
+
+    /// Records the choices that were in force before the first press, unless those are known.
+    pub(crate) fn keep_first_choices(&mut self, choices: &Values) {
+        self.state_mut().presses.start.choices.get_or_insert_with(|| choices.clone());
+    }
+
+    /// Returns the choices with which the user made the last press before the cursor, if they are known.
+    pub(crate) fn press_choices(&self) -> Option<&Values> {
+        self.last_press()?.choices.as_ref()
     }
 
     /// Records that the control which was used at `start` has been refused, or that its command has failed.

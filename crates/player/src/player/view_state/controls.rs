@@ -43,7 +43,7 @@ impl ViewState {
         let key = ControlsKey {
             world: WorldKey::exact(timeline),
             controls: Arc::clone(controls),
-            chosen: playback.choices.clone(),
+            chosen: playback.choices().clone(),
             is_figure: self.hints.is_figure,
             since: if self.hints.is_figure { None } else { since },
         };
