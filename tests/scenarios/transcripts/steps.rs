@@ -1,7 +1,7 @@
 //! Steps through the timeline of a figure as a reader does, and writes what each step says. Playing holds a
 //! caption for a while and shows no tooltips, so it hides words that are false only for a moment.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_player::{Player, PlayerCommand};
@@ -27,21 +27,31 @@ struct Step {
     place: Place,
     /// What a screen reader says of the step.
     announcement: String,
-    /// The caption, the picture if it is wanted, and the tooltips, each after the name of its place.
-    lines: Vec<(&'static str, String)>,
+    /// The caption, the picture if it is wanted, and the tooltips.
+    lines: Vec<Line>,
     has_traffic: bool,
+}
+
+/// Words of a step.
+#[derive(PartialEq)]
+struct Line {
+    /// The name of the place where they stand.
+    place: &'static str,
+    /// The thing that they are about. A part that comes and goes, such as an ack, keeps its title.
+    title: String,
+    words: String,
 }
 
 /// Writes the steps of a transcript.
 pub(super) struct Steps {
     shows_pictures: bool,
-    /// The lines of the last step.
-    last_lines: Vec<(&'static str, String)>,
+    /// The lines of each title, at the last step that had any.
+    last_lines: BTreeMap<String, Vec<Line>>,
 }
 
 impl Steps {
     pub(super) const fn new(shows_pictures: bool) -> Self {
-        Self { shows_pictures, last_lines: Vec::new() }
+        Self { shows_pictures, last_lines: BTreeMap::new() }
     }
 
     /// Writes the steps from `start` to the cursor. Then returns to the cursor, and plays on as before.
@@ -77,12 +87,13 @@ impl Steps {
     fn read_step(&self, player: &mut Player) -> Step {
         let model = player.view_model();
         let caption_place = if model.caption.fault { "caption!" } else { "caption" };
-        let mut lines = vec![(caption_place, model.caption.text())];
+        let line = |place, title: &str, words| Line { place, title: title.to_owned(), words };
+        let mut lines = vec![line(caption_place, "", model.caption.text())];
         if self.shows_pictures {
-            lines.push(("beside", stage_lines(&model.stage, &model.motion).join(" // ")));
+            lines.push(line("beside", "", stage_lines(&model.stage, &model.motion).join(" // ")));
         }
         for tooltip in player.explanations(&model) {
-            let line = ("tip", format!("{} | {}", tooltip.title, tooltip.text));
+            let line = line("tip", &tooltip.title, format!("{} | {}", tooltip.title, tooltip.text));
             if !lines.contains(&line) {
                 lines.push(line);
             }
@@ -95,7 +106,7 @@ impl Steps {
         }
     }
 
-    /// Writes `steps`, which are in reverse order, each with the lines that the step before it did not have.
+    /// Writes `steps`, which are in reverse order, each with the lines that have changed.
     fn write(&mut self, steps: Vec<Step>, start: Place, writer: &mut Writer) {
         let mut wordings = BTreeSet::new();
         for step in steps.into_iter().rev() {
@@ -104,16 +115,22 @@ impl Steps {
                     || !step.has_traffic
             };
             let is_announced = !step.announcement.is_empty() && is_new(&step.announcement);
-            let changed = step.lines.iter().filter(|line| !self.last_lines.contains(line));
-            let changed: Vec<_> = changed.filter(|(_, words)| is_new(words)).collect();
+            let is_known = |line: &Line| {
+                self.last_lines.get(&line.title).is_some_and(|last| last.contains(line))
+            };
+            let changed: Vec<&Line> =
+                step.lines.iter().filter(|line| !is_known(line) && is_new(&line.words)).collect();
             if is_announced || !changed.is_empty() {
                 let millis = step.place.at.since(start.at).0 / 1_000_000;
                 writer.write("step", format!("{millis} ms  {}", step.announcement));
             }
-            for (place, words) in changed {
+            for Line { place, words, .. } in changed {
                 writer.write(&format!("  {place} "), words);
             }
-            self.last_lines = step.lines;
+            self.last_lines.retain(|title, _| step.lines.iter().all(|line| line.title != *title));
+            for line in step.lines {
+                self.last_lines.entry(line.title.clone()).or_default().push(line);
+            }
         }
     }
 }
