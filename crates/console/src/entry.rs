@@ -203,9 +203,9 @@ impl ConsoleEntry {
     /// Returns whether the world has reached the line at a position.
     pub fn is_visible_at(&self, position: u64) -> bool {
         match self.kind {
-            EntryKind::Fixed(_) | EntryKind::Applied(_) => self.position <= position,
-            // A handler shows once its first input is applied, which is one position later.
-            EntryKind::Handler { .. } => self.position < position,
+            EntryKind::Fixed(_) => self.position <= position,
+            // A line with inputs shows once the first is applied, which is one position later.
+            EntryKind::Applied(_) | EntryKind::Handler { .. } => self.position < position,
         }
     }
 }

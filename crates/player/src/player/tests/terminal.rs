@@ -144,3 +144,14 @@ fn a_pasted_command_waits_for_the_servers_that_a_new_region_restarts() {
         assert_eq!(player.playback.stream_names(), ["KV_a", "KV_b"], "{}", printed(&player));
     }
 }
+
+#[test]
+fn a_fault_is_not_in_the_console_before_it_has_happened() {
+    let mut player = open_playground("key-value");
+    player.run_ok("nats kv ls");
+    let before = player.world().position();
+    player.run_ok("fault crash n1");
+    assert_eq!(player.playback.console_output().len(), 2);
+    player.complete(PlayerCommand::SeekPosition(before));
+    assert_eq!(player.playback.console_output().len(), 1);
+}
