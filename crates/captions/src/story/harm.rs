@@ -115,9 +115,9 @@ struct Sentence<'a> {
 impl Sentence<'_> {
     /// Returns the sentence, without its last full stop.
     fn write(&self) -> CaptionBuilder {
-        let Harm { kind, messages, .. } = self.harm;
+        let kind = &self.harm.kind;
         let out = match (kind.count, &kind.cause) {
-            (Count::Lost | Count::LostButCopied, _) => return self.lost(),
+            (Count::Lost | Count::LostButCopied, _) => self.lost(),
             (Count::RemovedUnread, HarmCause::Removed(cause)) => self.removed_unread(*cause),
             (Count::Undone, HarmCause::Removed(cause)) => self.removed_undone(*cause),
             (_, HarmCause::Missed { copy, why }) => self.missed(copy, *why),
@@ -139,20 +139,33 @@ impl Sentence<'_> {
             )),
             (count, _) => self.passive(&format!("been {}", count.state())),
         };
-        // The badge counts all causes together.
-        match self.world.harm_total(kind.count, &kind.stream) {
-            total if total > *messages && kind.count != Count::Missed => {
-                out.text(&format!(". That makes {} in all", spelled(total)))
+        // The badges count all causes together.
+        let total = |count| self.world.harm_total(count, &kind.stream);
+        let (told, total) = match kind.count {
+            Count::Lost | Count::LostButCopied => {
+                (self.lost_together(), total(Count::Lost) + total(Count::LostButCopied))
             }
-            _ => out,
+            Count::Missed => return out,
+            count => (self.harm.messages, total(count)),
+        };
+        if total > told {
+            out.text(&format!(". That makes {} in all", spelled(total)))
+        } else {
+            out
         }
+    }
+
+    /// Returns the number of messages that the stream has lost in the same fault, with or without a copy.
+    fn lost_together(&self) -> u64 {
+        self.world.harms().filter(|it| is_same_loss(self.harm, it)).map(|it| it.messages).sum()
     }
 
     fn lost(&self) -> CaptionBuilder {
         let Self { world, harm } = *self;
-        let parts = || world.harms().filter(|it| is_same_loss(harm, it));
-        let all: u64 = parts().map(|it| it.messages).sum();
-        let copied = parts().find(|it| it.kind.count == Count::LostButCopied);
+        let all = self.lost_together();
+        let copied = world
+            .harms()
+            .find(|it| is_same_loss(harm, it) && it.kind.count == Count::LostButCopied);
         let what = self.counted(all, "acknowledged ");
         let out = match harm.kind.cause {
             HarmCause::Erased { .. } | HarmCause::Unspecified

@@ -38,6 +38,10 @@ pub struct Tally {
     pub older: u64,
     /// The number of messages that the stream has removed lately, and that the reader has missed.
     pub missed_and_gone: u64,
+    /// The part of `missed_and_gone` that a consumer has missed without *Results* counting it as harm.
+    pub missed_without_harm: u64,
+    /// True if the stream has removed more messages than were checked for `missed_and_gone`.
+    pub has_unchecked_removals: bool,
     /// The status that best explains why the reader does not get all messages.
     pub notable: Option<ReaderStatus>,
     /// True if every message was filtered out or handled normally, so that the counts need no explanation.
@@ -125,8 +129,12 @@ impl Tally {
         )
     }
 
-    /// Returns the counts as a sentence or two: "12 messages (7 filtered out, 5 acknowledged)."
+    /// Returns the counts as a sentence or two: "The stream has 12 messages (7 filtered out, 5 waiting)."
     pub fn summary(&self) -> String {
+        format!("The stream has {}", self.counted())
+    }
+
+    fn counted(&self) -> String {
         let older = (self.older > 0).then_some(("too old to check", self.older));
         let counts = older.into_iter().chain(self.counts.iter().copied());
         let counts: Vec<String> =
@@ -135,10 +143,17 @@ impl Tally {
             0 => "0 messages.".to_owned(),
             total => format!("{} ({}).", count(total, "message"), counts.join(", ")),
         };
-        match self.missed_and_gone {
-            0 => stored,
-            gone => format!("{stored} Missed and no longer stored: {}.", grouped(gone)),
+        if self.missed_and_gone == 0 {
+            return stored;
         }
+        let at_least = if self.has_unchecked_removals { "at least " } else { "" };
+        let gone = grouped(self.missed_and_gone);
+        let in_results = match self.missed_and_gone - self.missed_without_harm {
+            _ if self.missed_without_harm == 0 => String::new(),
+            0 => ", which Results does not count as removed unread".to_owned(),
+            harmed => format!(", of which Results counts {} as removed unread", grouped(harmed)),
+        };
+        format!("{stored} Missed and no longer stored: {at_least}{gone}{in_results}.")
     }
 
     /// Returns the summary, and the notable status with the number of its message.
@@ -151,7 +166,7 @@ impl Tally {
 
     /// Returns the text of a diagnosis: the notable status, and then the summary of its stream.
     pub(crate) fn explain(&self, stream: &StreamRef) -> String {
-        let summary = format!("{} has {}", stream.capitalized(), self.summary());
+        let summary = format!("{} has {}", stream.capitalized(), self.counted());
         match &self.notable {
             Some(status) => format!("{} {summary}", status.as_cause()),
             None => summary,

@@ -3,7 +3,7 @@
 
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::nats::api::Limit;
-use windtunnel_engine::world::results::{DETAILED_MESSAGES, RemovalCause};
+use windtunnel_engine::world::results::{Count, DETAILED_MESSAGES, RemovalCause};
 use windtunnel_engine::world::{MessageRef, MessageStatus, StreamReader, StreamView, World};
 
 use super::at_consumer::is_wanted_too_late;
@@ -66,7 +66,9 @@ pub fn tally(world: &World, stream: &StreamView<'_>, reader: StreamReader<'_>) -
     messages.extend(removed.map(MessageRef::from));
     messages.sort_by_key(|message| message.id);
 
-    let mut tally = Tally { total, older, ..Tally::default() };
+    let mut unchecked = world.placements(&key).skip(DETAILED_MESSAGES).take(DETAILED_MESSAGES);
+    let has_unchecked_removals = unchecked.any(|it| it.removal.is_some());
+    let mut tally = Tally { total, older, has_unchecked_removals, ..Tally::default() };
     let log = match reader {
         StreamReader::Consumer(view) => world.consumer_log(key.clone(), view.name),
         StreamReader::Copy { .. } => None,
@@ -81,6 +83,10 @@ pub fn tally(world: &World, stream: &StreamView<'_>, reader: StreamReader<'_>) -
             tally.add(label(status, was_redelivered));
         } else if matches!(status, MessageStatus::Missed(_)) {
             tally.missed_and_gone += 1;
+            let is_harm = world.harm_in(&key).has(Count::RemovedUnread, message.id.seq);
+            if matches!(reader, StreamReader::Consumer(_)) && !is_harm {
+                tally.missed_without_harm += 1;
+            }
         }
         // A removed message matters only if the reader has missed it, or if there are no others.
         let rank = if is_wanted_too_late(status, message, reader) {
