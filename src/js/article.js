@@ -138,7 +138,9 @@
     figure.addEventListener("windtunnel-ready", (event) => {
       isRunning = event instanceof CustomEvent && event.detail.started;
       revealSoon();
-      for (const type of ["click", "change"]) frameOf(figure)?.contentDocument?.addEventListener(type, onUse);
+      // Capturing comes before the press, which takes the label of a switch out of the document.
+      for (const type of ["click", "change"])
+        frameOf(figure)?.contentDocument?.addEventListener(type, onUse, { capture: true });
     });
   }
 

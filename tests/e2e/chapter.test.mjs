@@ -117,6 +117,19 @@ test.describe(() => {
     await expect.poll(() => engineDownloads(host)).not.toEqual([]);
   });
 
+  test("a press on the words of a switch unveils the answer", { tag: "@full" }, async ({ page }) => {
+    await page.goto("chapter-work-queue.html");
+    const figure = page.locator('wind-tunnel[figure="work-queue-crash"]');
+    await figure.scrollIntoViewIfNeeded();
+    const frame = figure.frameLocator("iframe");
+    const answer = page.locator("#work-queue-crash + p");
+    await expect(async () => {
+      await frame.getByText("Crash a busy packer").click();
+      await expect(button(frame, "Restart the packer")).toBeVisible({ timeout: 5000 });
+    }).toPass();
+    await expect(answer).not.toHaveClass("veiled");
+  });
+
   test("a chapter lists all chapters, and keeps the theme for the next one", async ({ page }) => {
     await page.goto(CHAPTER);
     await page.getByRole("button", { name: /^Theme: auto/ }).click();
