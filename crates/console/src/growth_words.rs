@@ -55,8 +55,8 @@ pub fn describe_consequence(consequence: &Consequence) -> String {
             "{leaf} reaches the other regions only through {hub}. While {hub} is down, {leaf} is cut off."
         ),
         Consequence::Loop { from, to } => format!(
-            "{from} and {to} can already reach each other. Leaf links must not form a loop: servers that \
-             detect a loop close a link and try again every 30 s."
+            "Links already connect {from} and {to}, so this one closes a loop whenever they are all up. \
+             Servers that detect a loop of leaf links close one, and try again every 30 s."
         ),
         Consequence::CutOffCopies(streams) => {
             format!("Without this link, {} cannot reach an origin.", windtunnel_text::list(streams))
