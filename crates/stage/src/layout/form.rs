@@ -138,7 +138,7 @@ const LOW_FLOW: Form = Form { arrow: 12.0, ..LOW };
 const LOWEST_FLOW: Form = Form { cell_lines: 1, status_rows: 0, max_key_rows: 5, ..LOW_FLOW };
 
 /// The forms of a flow that is derived from the world. None of them gives up a lane.
-pub(super) const ONE_FLOW: [Form; 9] = [
+pub(super) const ONE_FLOW: [Form; 10] = [
     ROOMY,
     USUAL,
     SMALL_CARDS,
@@ -146,6 +146,7 @@ pub(super) const ONE_FLOW: [Form; 9] = [
     Form { bucket: BucketView::WithSwitch, status_rows: 1, max_key_rows: 8, ..COMPACT },
     Form { cards: CardSize::TwoLines, max_key_rows: 5, ..LOW_FLOW },
     Form { max_key_rows: 5, ..LOW_FLOW },
+    Form { status_rows: 0, max_key_rows: 5, ..LOW_FLOW },
     LOWEST_FLOW,
     Form { narrow_cell_lines: 1, bucket: BucketView::KeysOnly, max_key_rows: 3, ..LOWEST_FLOW },
 ];

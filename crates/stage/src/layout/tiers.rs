@@ -29,7 +29,12 @@ impl Slots {
         };
         self.region_ranks.insert(count, region_ranks(&self.clusters, &basis));
         self.has_relayed_copy =
-            basis.edges.iter().any(|it| !self.clusters[it.from].links.contains(&ClusterId(it.to)));
+            basis.edges.iter().any(|it| !self.are_linked(ClusterId(it.from), ClusterId(it.to)));
+    }
+
+    /// Returns whether a link joins two regions directly.
+    pub(crate) fn are_linked(&self, one: ClusterId, other: ClusterId) -> bool {
+        self.clusters.get(one.0).is_some_and(|cluster| cluster.links.contains(&other))
     }
 
     fn basis(&self, edges: Vec<CopyEdge>) -> RankBasis {

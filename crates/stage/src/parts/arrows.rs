@@ -85,6 +85,10 @@ fn obstacles(cx: StageContext<'_>, stage: &Stage) -> Vec<Rect> {
         obstacles.extend(layout.cards());
         obstacles.extend(panel.more_streams.as_ref().map(Label::rect));
         // No arrow passes between the apps, the servers and their rows.
+        if layout.folded && cx.flow_view == FlowView::One {
+            let servers = layout.servers.iter().map(|at| Rect::around(*at, layout.radius));
+            obstacles.extend(servers.reduce(|all, server| all.union(&server)));
+        }
         let left = layout.panel.x;
         let rows = layout.rows.iter().copied().reduce(|all, row| all.union(&row));
         obstacles.extend(rows.map(|rows| Rect { x: left, w: rows.x - left, ..rows }));

@@ -14,6 +14,8 @@ pub struct Fit {
     pub contents: bool,
     /// True if it has every arrow between the streams, and none of them at its edge.
     pub arrows: bool,
+    /// True if no arrow takes a short cut between two regions that have no link.
+    pub links: bool,
 }
 
 /// Returns how well all flows fit together. Of `slots`, only the file's options and the order of the regions
@@ -30,11 +32,17 @@ pub fn fit_of_all_flows(world: &World, slots: &Slots, hints: LayoutHints) -> Fit
     let stage = build(world, &mut fresh, hints, attention);
     let layout = fresh.layout(hints);
     let mut rows = layout.clusters.iter().flat_map(|cluster| &cluster.stream_rows);
+    let feeds = Feed::all(world);
+    let has_link = |feed: &Feed<'_>| {
+        feed.origin_cluster
+            .is_none_or(|from| from == feed.cluster || fresh.are_linked(from, feed.cluster))
+    };
     Fit {
+        links: stage.has_hub || feeds.iter().all(has_link),
         contents: stage.window.contains(&stage.bounds)
             && rows.all(|row| !row.is_line && row.lanes.more.is_none())
             && stage.clusters.iter().all(|cluster| cluster.more_apps.is_empty()),
-        arrows: stage.feeds.len() == Feed::all(world).len()
+        arrows: stage.feeds.len() == feeds.len()
             && !stage.feeds.iter().any(|line| is_at_edge(&stage, &line.path)),
     }
 }

@@ -12,6 +12,7 @@ use super::cell_notes;
 use super::cell_text::{CellWords, describe, describe_plainly, payload};
 use super::consumer_words::{consumers_in_use, has_lane};
 use super::sequences::{SequenceContent, Sequences};
+use crate::layout::{FlowView, cells_height};
 
 impl Sequences<'_> {
     /// Returns all words for the cell of a sequence; none if it has only its number.
@@ -51,7 +52,12 @@ impl Sequences<'_> {
         let Self { cx, owner, .. } = *self;
         let seq = message.seq;
         let is_brief = cx.follows_one_flow();
-        let has_relation = has_room_for_notes && !is_brief;
+        // On the one line of a low cell, the origin would push the other messages of a flow out of view.
+        let is_low = cx.flow_view == FlowView::One
+            && cx
+                .stream_row(owner.cluster, owner.name)
+                .is_some_and(|(_, place)| place.cells_height < cells_height(2));
+        let has_relation = has_room_for_notes && !is_brief && !is_low;
         let mut words = self.describe(seq, &message.subject, &message.payload);
         match self.contents {
             Some(contents) => contents.explain(seq, &mut words),

@@ -72,11 +72,19 @@ impl Stop {
     }
 }
 
+/// The place of an origin's arrows on the link of a spoke.
+struct Track {
+    spoke: ClusterId,
+    origin: Rect,
+    /// The y of the highest end that these arrows have in the spoke.
+    top: f64,
+}
+
 /// Routes the arrows of one picture.
 pub(super) struct Tracks<'a> {
     cx: StageContext<'a>,
-    /// The origins whose copies take the link of each spoke.
-    on_links: Vec<(ClusterId, Rect)>,
+    /// The tracks of all links, from left to right.
+    on_links: Vec<Track>,
     /// The arrows so far, each with the frame of its origin.
     drawn: Vec<(Rect, Path)>,
 }
@@ -89,10 +97,15 @@ impl<'a> Tracks<'a> {
     /// Gives an arrow its tracks on the links. All arrows need theirs before the first one is routed.
     pub(super) fn reserve(&mut self, from: Stop, to: Stop) {
         for spoke in self.spokes_between(from.cluster, to.cluster) {
-            if !self.on_links.contains(&(spoke, from.frame)) {
-                self.on_links.push((spoke, from.frame));
+            let top = if from.cluster == spoke { from.frame.y } else { to.frame.y };
+            match self.on_links.iter_mut().find(|it| (it.spoke, it.origin) == (spoke, from.frame)) {
+                Some(track) => track.top = track.top.min(top),
+                None => self.on_links.push(Track { spoke, origin: from.frame, top }),
             }
         }
+        // A spoke's streams stand left of its link, so the arrows of a higher one pass those of a lower one
+        // at their right.
+        self.on_links.sort_by(|a, b| b.top.total_cmp(&a.top));
     }
 
     /// Returns the arrow from an origin to its copy, or from an app to its stream, if there is a way.
@@ -113,6 +126,11 @@ impl<'a> Tracks<'a> {
         xs.extend([0.0, 1.0, -1.0, 2.0].map(|steps| middle + steps * PORT_STEP));
         let mut exits = self.ports(from, &xs, Some(origin));
         let mut entries = self.ports(to, &xs, None);
+        for ports in [&mut exits, &mut entries] {
+            ports.retain(|it| {
+                it.at.y != it.outside.y || !self.runs_along_other(origin, [it.at, it.outside])
+            });
+        }
         for exit in &mut exits {
             if siblings.iter().any(|path| path.point(0.0) != exit.at) {
                 exit.cost += SECOND_EXIT_COST;
@@ -184,8 +202,8 @@ impl<'a> Tracks<'a> {
 
     /// Returns the x at which the arrows of an origin run along the link of a spoke.
     fn track_x(&self, spoke: ClusterId, origin: Rect) -> f64 {
-        let users = self.on_links.iter().filter(|(link, _)| *link == spoke);
-        let index = users.clone().position(|(_, frame)| *frame == origin).unwrap_or(0);
+        let users = self.on_links.iter().filter(|track| track.spoke == spoke);
+        let index = users.clone().position(|track| track.origin == origin).unwrap_or(0);
         let gaps = users.count().saturating_sub(1) as f64;
         let gap = TRACK_GAP.min(MAX_TRACKS_WIDTH / gaps.max(1.0));
         self.cx.layout.clusters[spoke].link_start().x + (index as f64 - gaps / 2.0) * gap
@@ -225,6 +243,14 @@ impl<'a> Tracks<'a> {
         ports
     }
 
+    /// Returns whether a horizontal line would touch a horizontal leg of an arrow from another origin.
+    fn runs_along_other(&self, origin: Rect, [from, to]: [Point; 2]) -> bool {
+        let line = Rect::between(from, to).grow(OBSTACLE_DISTANCE);
+        let others = self.drawn.iter().filter(|(frame, _)| *frame != origin);
+        let mut legs = others.flat_map(|(_, path)| path.legs());
+        legs.any(|[a, b]| a.y == b.y && Rect::between(a, b).grow(1.0).overlaps(&line))
+    }
+
     /// Lets the ports that face the gap between two spokes reach into it, so that an arrow turns there and
     /// not along a frame.
     fn reach_gap(
@@ -246,6 +272,7 @@ impl<'a> Tracks<'a> {
             if is_facing
                 && (x - port.at.x).abs() < 5.0 * TRACK_GAP
                 && router.is_clear(port.at, outside)
+                && !self.runs_along_other(origin, [port.at, outside])
             {
                 port.outside = outside;
                 port.cost -= SIDE_COST;

@@ -55,9 +55,12 @@ impl ViewState {
         let world = playback.world();
         let is_crowded = match &flows[..] {
             [] => false,
-            [only] => only.streams.len() > 1 && !self.fit(world, &flows).arrows,
+            [only] => {
+                only.streams.len() > 1
+                    && !matches!(self.fit(world, &flows), Fit { arrows: true, links: true, .. })
+            }
             _ if playback.has_chosen_among(&flows) => true,
-            _ => !matches!(self.fit(world, &flows), Fit { contents: true, arrows: true }),
+            _ => !matches!(self.fit(world, &flows), Fit { contents: true, arrows: true, .. }),
         };
         if !is_crowded {
             flows.clear();
