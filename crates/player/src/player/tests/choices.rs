@@ -68,7 +68,7 @@ fn going_back_in_a_lesson_shows_the_streams_of_that_step() {
 
 #[test]
 fn the_chosen_flow_goes_back_with_the_timeline_and_a_caption_stays_with_its_flow() {
-    let mut player = super::figures::figure("regions-shared");
+    let mut player = figures::figure("regions-shared");
     press(&mut player, "Raise the price", &[]);
     player.watch();
     let of_prices = player.caption();
