@@ -45,7 +45,7 @@ pub(crate) fn fault_or_input(past: Past<'_>, event: &Event) -> CaptionBuilder {
         EventKind::Removed if past.is_server(me) => process(" is retired"),
         EventKind::Removed => process(" closes its connection and leaves"),
         EventKind::Paused => {
-            process(" freezes. Its connections stay open, but it does nothing").fault()
+            process(" is paused. Its connections stay open, but it does nothing").fault()
         }
         EventKind::Resumed => {
             process(" resumes and handles everything that arrived in the meantime")

@@ -96,8 +96,8 @@ impl Sign {
             Self::Gateway => ("gateway", "joins clusters into one JetStream"),
             Self::LeafLink => ("leaf link", "each side keeps its own JetStream"),
             Self::CutOff => ("cut off", "this server cannot reach a majority"),
-            Self::Dead => ("down", ""),
-            Self::Paused => ("paused", ""),
+            Self::Dead => (ProcState::Down.name(), ""),
+            Self::Paused => (ProcState::Paused.name(), ""),
             Self::ElectionTimer => {
                 ("election timer", "when it runs out, the server asks for votes")
             }

@@ -68,7 +68,7 @@ pub enum ProgramState {
     Finished,
     /// Its fragments have ended, the last one with an error. It keeps its variables and subscriptions.
     Failed,
-    /// Its process is frozen.
+    /// Its process is paused.
     Paused,
     /// Its process was killed. The program restarts when the process does.
     Killed,
@@ -103,7 +103,7 @@ impl ProgramState {
             Self::Stopping => "stopping",
             Self::Finished => "finished",
             Self::Failed => "failed",
-            Self::Paused => "frozen",
+            Self::Paused => ProcState::Paused.name(),
             Self::Killed => "killed",
             Self::Stopped => "stopped",
         }

@@ -97,7 +97,7 @@ fn state_sentence(program: &ProgramView, is_playing: bool) -> String {
         ProgramState::Stopping => "was interrupted. Press Stop again to end it.",
         ProgramState::Finished => &format!("has finished. {globals}"),
         ProgramState::Failed => &format!("has failed. {globals}"),
-        ProgramState::Paused => "is frozen.",
+        ProgramState::Paused => "is paused.",
         ProgramState::Killed => "was killed. Run starts it again.",
         ProgramState::Stopped => "has ended. Run starts it again.",
     };

@@ -63,7 +63,7 @@ pub(super) fn describe_event<'a>(cx: &Context<'a>) -> Option<Template<'a>> {
         },
         EventKind::Removed => tell!(Topic::Leaves, "{me} leaves"),
         EventKind::Paused => {
-            tell!(Topic::Freezes, "{me} is frozen: it stays connected but does nothing")
+            tell!(Topic::Paused, "{me} is paused: it stays connected but does nothing")
         }
         EventKind::Resumed => tell!(Topic::WakesUp, "{me} is now running"),
         EventKind::LinkCut { peer }

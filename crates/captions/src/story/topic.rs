@@ -134,7 +134,7 @@ topics! {
     ShutDown => normal(91, OfProcess("stops")),
     AppMoves => normal(91, OfProcess("moves")),
     FallbackSet => normal(91, Fixed("fallback")),
-    Freezes => fault(90, OfProcess("freezes")),
+    Paused => fault(90, OfProcess("paused")),
     WrongDigest => fault(90, Fixed("wrong digest")),
     UpdateTooLate => fault(90, Fixed("too late")),
     StoredInTwoRegions => fault(90, Fixed("stored twice")),

@@ -1,6 +1,6 @@
 //! Describes what has kept a request or a message from its receiver: an outage, or the loss of one message.
 
-use windtunnel_engine::kernel::{DropReason, ProcId, Span};
+use windtunnel_engine::kernel::{DropReason, ProcId, ProcState, Span};
 use windtunnel_engine::nats::Subject;
 use windtunnel_engine::world::results::{Past, RequestProgress};
 use windtunnel_engine::world::{Absent, ClusterId, Group, Outage, StreamName};
@@ -188,10 +188,10 @@ fn group_name(past: Past<'_>, group: &Group) -> String {
     }
 }
 
-/// Returns "n1 and n3 are down, and n2 is frozen".
+/// Returns "n1 and n3 are down, and n2 is paused".
 fn describe_absent(past: Past<'_>, absent: &[Absent], tense: Tense) -> String {
     let mut parts = Vec::new();
-    for (is_paused, state) in [(false, "down"), (true, "frozen")] {
+    for (is_paused, state) in [(false, ProcState::Down.name()), (true, ProcState::Paused.name())] {
         let in_state = absent.iter().filter(|it| it.is_paused == is_paused);
         let names: Vec<&str> = in_state.map(|it| past.name(it.server)).collect();
         match names.len() {
