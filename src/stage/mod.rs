@@ -7,6 +7,7 @@
 mod cut;
 mod dragging;
 mod dropping;
+mod explaining;
 mod flow_choices;
 mod focus;
 mod gestures;
@@ -27,6 +28,7 @@ use super::state::handle::PlayerHandle;
 use super::state::overlays::Overlays;
 use super::widgets::svg::Drawing;
 use dropping::Dropping;
+use explaining::PartTooltip;
 use flow_choices::FlowBar;
 use gestures::Gestures;
 use pan_zoom::PanZoom;
@@ -121,6 +123,7 @@ pub(crate) fn Stage() -> impl IntoView {
         >
             {drawing}
             <ZoomControls zoom=zoom/>
+            <PartTooltip zoom=zoom/>
         </div>
     }
     .into_any()

@@ -24,11 +24,13 @@ use crate::browser::url_options::UrlOptions;
 
 /// The selector of the elements that have a definition.
 const EXPLAINED: &str = "[data-terms]";
+/// The selector of those that a pointer asks about. Messages and lanes have a tooltip of their own.
+pub(crate) const HOVERED: &str = "[data-terms]:not(.cell, .cell *, .consumer *)";
 /// The selector of those elements on which a click does nothing but show the definition.
 pub(crate) const ONLY_EXPLAINED: &str = ".term, .server [data-terms], .cluster [data-terms]";
 const POPUP: &str = "#definition";
 /// How long the pointer or the focus must stay before the popup follows it.
-const DELAY: Duration = Duration::from_millis(350);
+pub(crate) const DELAY: Duration = Duration::from_millis(350);
 /// The most entries in the popup.
 const MAX_ENTRIES: usize = 4;
 /// The distance between the popup and its element, or the edge of the window, in pixels.
@@ -178,7 +180,7 @@ impl Popup {
             return;
         }
         let shown = self.shown.get_untracked();
-        let element = closest(event, EXPLAINED);
+        let element = closest(event, HOVERED);
         let stays = closest(event, POPUP).is_some()
             || match &element {
                 Some(element) => shown.as_ref().is_some_and(|shown| shown.element == *element),

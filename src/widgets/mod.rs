@@ -7,6 +7,7 @@ pub(crate) mod dialog;
 pub(crate) mod drag_number;
 pub(crate) mod embed_preview;
 pub(crate) mod icon;
+pub(crate) mod part_tooltip;
 pub(crate) mod popover;
 pub(crate) mod svg;
 pub(crate) mod tabs;

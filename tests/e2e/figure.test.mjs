@@ -62,7 +62,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   await page.goto((await serve({ dist: folderWith(files), prefix: "/" })).url);
   const frame = await frameIn(page.locator("#ours"));
   const publish = button(frame, "Publish an order");
-  const newOrder = frame.locator(".cell.live", { hasText: "sequence 9," });
+  const newOrder = frame.locator('.cell.live[data-entity$=":9:ORDERS"]');
   const places = (frame) =>
     frame
       .locator("html, .figure__stage, .control, #figure-reset")
@@ -97,7 +97,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     expect(overlaps, "the progress lies on the caption").toBe(false);
     release();
     await started(frame);
-    await expect(frame.locator(".cell.live", { hasText: "sequence 10," })).toHaveCount(1);
+    await expect(frame.locator('.cell.live[data-entity$=":10:ORDERS"]')).toHaveCount(1);
     await expect(frame.getByRole("img")).toContainText("not copied");
     await expect(publish).toBeFocused();
     await expect(async () => {

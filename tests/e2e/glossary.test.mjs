@@ -70,6 +70,15 @@ test("a sign in an embedded playground explains itself by pointer and keyboard",
   await expect(popup(page)).toHaveCount(0);
 });
 
+test("a message in a playground explains itself, as it does in a figure", async ({ page }) => {
+  await open(page, "playground-mirror.html");
+  await page.locator(".stage__svg .cell.live").first().hover();
+  await expect(popup(page)).toContainText(/Message \d+ in ORDERS/);
+  await expect(popup(page)).toBeInViewport({ ratio: 1 });
+  await page.keyboard.press("Escape");
+  await expect(popup(page)).toHaveCount(0);
+});
+
 test.describe("on a phone", () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });
 

@@ -70,6 +70,11 @@ const SEARCHES: &[Search] = &[
         program: Program::Tests { target: SWARM, filter: "replicas::" },
     },
     Search {
+        name: "tooltips",
+        about: "each tooltip is true of its part, after random presses and faults",
+        program: Program::Tests { target: ALL, filter: "tooltips_are_true" },
+    },
+    Search {
         name: "mirrors",
         about: "mirrors and sources survive faults",
         program: Program::Tests { target: SWARM, filter: "mirrors::" },

@@ -106,6 +106,5 @@ fn a_damaged_message_has_a_crack_and_says_where() {
     let cells = stage.stream_rows.iter().flat_map(|row| row.message_cells());
     let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
     assert_eq!(marked.len(), 1);
-    let says = format!("which {short} cannot read from its disk");
-    assert!(marked[0].seq == 2 && marked[0].a11y.contains(&says), "{}", marked[0].a11y);
+    assert_eq!((marked[0].seq, marked[0].facts.unreadable_on.as_ref()), (2, Some(&short)));
 }

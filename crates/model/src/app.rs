@@ -2,6 +2,7 @@
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_query::Entity;
+use windtunnel_query::apps::awaited_ack::AckWait;
 
 use super::chip::Chip;
 use super::geometry::{Label, Pill, Point, Rect};
@@ -45,6 +46,8 @@ pub struct AppPill {
     pub chips: Vec<Chip>,
     /// The message for whose ack it waits, beside its card.
     pub held: Option<Chip>,
+    /// Its wait for the ack of a publish.
+    pub ack_wait: Option<AckWait>,
     /// The progress bar of the task that it is working on, or the ring of its wait for an ack.
     pub timer: Option<Timer>,
     /// True if it follows its message along a row of tokens.
@@ -55,6 +58,8 @@ pub struct AppPill {
     pub selected: bool,
     /// True if it is related to the thing under the pointer.
     pub highlighted: bool,
+    /// Its activity, its faults and its failures, each in a few words.
+    pub details: Vec<String>,
     /// Its name and state, for screen readers.
     pub a11y: String,
 }

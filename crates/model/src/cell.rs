@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::world::results::Count;
+use windtunnel_engine::nats::api::Limit;
+use windtunnel_engine::world::results::{Count, RemovalCause};
 use windtunnel_query::Entity;
 
 use super::geometry::{Label, Rect};
@@ -81,8 +82,27 @@ pub struct Cell {
     pub tone: Tone,
     /// True if it is selected.
     pub selected: bool,
-    /// Its description in words: "6, orders.new, 12 bytes".
-    pub a11y: String,
+    /// The facts from which it was drawn.
+    pub facts: CellFacts,
+}
+
+/// What the stream, replica or log behind a cell has under its sequence.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct CellFacts {
+    /// The name of the server whose replica or log the cell shows; none for the stream as a whole.
+    pub server: Option<String>,
+    /// The last sequence, if the cell stands for several chunks of an object.
+    pub last_seq: Option<u64>,
+    /// The subject of the message, if the message is there.
+    pub subject: Option<Arc<str>>,
+    /// The beginning of the value, if the message puts a key.
+    pub value: Option<String>,
+    /// The age or TTL at which the message expires.
+    pub lifetime: Option<Limit>,
+    /// The recorded reason for the removal of the message.
+    pub removal: Option<RemovalCause>,
+    /// The name of a server that cannot read the message from its disk.
+    pub unreadable_on: Option<String>,
 }
 
 impl Cell {

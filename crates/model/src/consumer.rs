@@ -1,5 +1,6 @@
 //! A consumer as it is drawn at its stream.
 
+use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_query::Entity;
 
 use super::{ConsumerLane, Label, Point};
@@ -16,6 +17,10 @@ pub struct ConsumerMark {
     pub lane: Option<ConsumerLane>,
     /// Its name, and its settings or what holds it back, as far as there is room.
     pub labels: Vec<Label>,
+    /// True if a user has named it. The name of any other is random, and is not shown.
+    pub is_named: bool,
+    /// What holds its deliveries back, if its lane says so.
+    pub hold: Option<Hold>,
     /// True if it is paused.
     pub paused: bool,
     /// True if it has a leader.

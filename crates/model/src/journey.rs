@@ -59,6 +59,6 @@ pub struct Explanation {
     pub rect: Rect,
     /// Its name: "Message 7 in TASKS".
     pub title: String,
-    /// A sentence or two, with settings between backticks.
+    /// A few sentences, with settings between backticks. Empty if there is nothing certain to add.
     pub text: String,
 }

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
+use windtunnel_engine::world::MessageStatus;
+use windtunnel_engine::world::results::Count;
 use windtunnel_text::grouped;
 
 use super::{Label, Rect};
@@ -32,6 +34,10 @@ pub struct LaneMark {
     pub state: MarkState,
     /// Below a range: the number of its messages in that state. None if the state is true of all.
     pub count: Option<MarkCount>,
+    /// Below a range: the other states that were counted, each with its number of messages.
+    pub others: Vec<(MarkState, u64)>,
+    /// Below a single message: the engine's status, from which `state` follows.
+    pub status: Option<MessageStatus>,
     /// Its words, or its sign. None if it is empty, or if a timer has its words.
     pub label: Option<Label>,
     /// True if it is a sign without a plate, as below a token.
@@ -135,12 +141,12 @@ impl MarkState {
             Self::FilteredOut => ("filtered out", "filtered", "–", Tone::Faint, Skipped),
             Self::BeforeStart => ("before the start", "earlier", "·", Tone::Faint, Skipped),
             Self::Passed => ("passed", "passed", "›", Tone::Muted, Skipped),
-            Self::GivenUp => ("reached max deliver", "max deliver", "!", Tone::Fault, Filled),
+            Self::GivenUp => (Count::GivenUp.state(), "max deliver", "!", Tone::Fault, Filled),
             Self::Missed => ("missed", "missed", "!", Tone::Fault, Filled),
             Self::RemovedUnacked => ("removed before ack", "unacked", "!", Tone::Deliver, Filled),
-            Self::DoneTwice => ("processed twice", "twice", "2×", Tone::Fault, Filled),
-            Self::Repeated => ("repeated", "repeated", "2×", Tone::Fault, Filled),
-            Self::Skipped => ("skipped", "skipped", "!", Tone::Fault, Filled),
+            Self::DoneTwice => (Count::DoneTwice.state(), "twice", "2×", Tone::Fault, Filled),
+            Self::Repeated => (Count::Repeated.state(), "repeated", "2×", Tone::Fault, Filled),
+            Self::Skipped => (Count::Skipped.state(), "skipped", "!", Tone::Fault, Filled),
             Self::WrongAck => ("wrong ack", "wrong ack", "!", Tone::Fault, Filled),
         };
         MarkStyle { words, short, sign, tone, look }

@@ -54,7 +54,7 @@ use lesson::LessonView;
 
 pub use app::{AppButton, AppPill};
 pub use card::{Card, CardRow, ViewSwitch};
-pub use cell::{Cell, CellKind};
+pub use cell::{Cell, CellFacts, CellKind};
 pub use chart::{ChartMark, ChartView};
 pub use chip::{Chip, ChipLook};
 pub use consumer::ConsumerMark;
@@ -85,7 +85,7 @@ pub use program::{ProgramState, ProgramView, Programs};
 pub use rounding::{decimal, px, rounded};
 pub use scale::{Bar, Scale};
 pub use stage::{ClusterPanel, ServerHex, Stage};
-pub use stream_row::{Column, IdMark, IdState, ReplicaRow, StreamRow};
+pub use stream_row::{Column, IdMark, IdState, ReplicaRow, StreamRole, StreamRow};
 pub use timer::{Countdown, Timer, TimerKind, TimerLook};
 pub use traffic_class::{Class, Symbol};
 

@@ -75,6 +75,8 @@ pub struct LinkLine {
     pub is_band: bool,
     /// Whether frames pass.
     pub state: LinkState,
+    /// True if all servers of a region at one of its ends are down.
+    pub has_dark_end: bool,
     /// True if a connection is open on it; a link without one is drawn fainter.
     pub connected: bool,
     /// The next attempt of a link between regions that works, but has no connection yet.
@@ -93,6 +95,7 @@ impl LinkLine {
     /// Returns the colour of its label.
     pub const fn tone(&self) -> Tone {
         match (self.state, self.retry) {
+            _ if self.has_dark_end => Tone::Fault,
             (LinkState::Ok, None) => Tone::Text,
             (LinkState::Ok, Some(_)) => Tone::Deliver,
             _ => Tone::Fault,

@@ -45,6 +45,8 @@ pub struct Bar {
     pub rect: Rect,
     /// The state of its messages.
     pub kind: CellKind,
+    /// True if `kind` and `harm` are true of all its messages.
+    pub is_uniform: bool,
     /// Their worst harm.
     pub harm: Option<Count>,
     /// Their colour.

@@ -172,6 +172,8 @@ pub struct ServerHex {
     pub entity: Entity,
     /// Its ID in the simulation.
     pub process: ProcId,
+    /// Its region.
+    pub cluster: ClusterId,
     /// Its name in inputs, `cluster/server`.
     pub full_name: Arc<str>,
     /// The centre, in stage coordinates.
@@ -204,6 +206,8 @@ pub struct ServerHex {
     pub selected: bool,
     /// True if it is related to the thing under the pointer.
     pub highlighted: bool,
+    /// Its state, its roles, its faults and its replica, each in a few words.
+    pub details: Vec<String>,
     /// Its name and state in words.
     pub a11y: String,
 }

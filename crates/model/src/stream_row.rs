@@ -1,8 +1,10 @@
 //! Streams as they are drawn: rows of cells.
 
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
-use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::nats::api::Retention;
 use windtunnel_query::Entity;
 
 use super::card::{Card, ViewSwitch};
@@ -21,6 +23,10 @@ pub struct StreamRow {
     pub rect: Rect,
     /// Its name, above.
     pub name: Label,
+    /// What kind of stream it is.
+    pub role: StreamRole,
+    /// The full words of its badge, for which the stage may have no room.
+    pub state: Option<String>,
     /// Its settings, after its name and between the arrows: "work queue · tasks.> · 3 replicas".
     pub kind: Vec<Label>,
     /// The x position at which messages land: that of the cell that is being written, or else of the newest.
@@ -88,6 +94,21 @@ pub struct StreamRow {
     pub a11y: String,
 }
 
+/// What a stream is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StreamRole {
+    /// It copies one other stream.
+    Mirror,
+    /// It has sources.
+    Aggregate,
+    /// It stores the values of keys.
+    Bucket,
+    /// It stores objects.
+    Store,
+    /// It stores what is published on its subjects.
+    Plain(Retention),
+}
+
 /// The place of a cell, or of a range of sequences that have no cells.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Column {
@@ -106,6 +127,10 @@ pub struct IdMark {
     pub rect: Rect,
     /// The ID, or "no ID".
     pub label: Label,
+    /// The whole ID; empty if the message has none.
+    pub id: Arc<str>,
+    /// The end of its duplicate window, while the stream remembers it.
+    pub until: Option<Time>,
     /// Its state in the stream.
     pub state: IdState,
 }

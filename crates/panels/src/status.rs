@@ -9,7 +9,7 @@ use windtunnel_diagnosis::status::{
     describe_stream, is_left_behind, status, tally,
 };
 use windtunnel_engine::jetstream::stream::MSG_ID;
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::{ProcId, Span, Time};
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::world::results::{Acknowledgement, ConsumerLog, StreamKey};
 use windtunnel_engine::world::{
@@ -156,43 +156,34 @@ fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
         let tally = tally(world, &view, StreamReader::Consumer(consumer));
         Some(tally_line(consumer_title(names, consumer), &tally))
     };
-    let wait = describe_ack_wait(world, app).map(|it| Title::plain("Publish").neutral_line(it));
+    let wait = AwaitedAck::find(world, app).map(|it| it.wait.describe(world.now()));
+    let wait = wait.map(|text| Title::plain("Publish").neutral_line(text));
     wait.into_iter().chain(world.consumers().iter().filter_map(line).take(MAX_READERS)).collect()
 }
 
-/// Describes an app's wait for the ack of a publish, if it waits for one.
-pub(crate) fn describe_ack_wait(world: &World, app: ProcId) -> Option<String> {
-    let wait = AwaitedAck::find(world, app)?;
-    let end = if wait.will_retry { "publishes it again" } else { "gives up" };
-    let left = time_left(wait.during.end.since(world.now()));
-    Some(if wait.is_lost {
-        format!("The ack for its message was lost, which it cannot know, so it {end} in {left}.")
-    } else {
-        format!("It holds its message until the ack arrives, or else {end} in {left}.")
-    })
+/// Describes a message ID whose duplicate window has the time `left`, or has passed.
+pub(crate) fn describe_id(id: &str, left: Option<Span>) -> String {
+    match left.map(time_left) {
+        Some(left) => format!(
+            "The stream remembers the ID `{id}` for another {left}. Until then, it does not store a retry."
+        ),
+        None => {
+            format!("The duplicate window has passed, so the stream has forgotten the ID `{id}`.")
+        }
+    }
 }
 
 /// Describes what a stream knows of the ID of a message; none if that has no ID, or it is not known.
-pub(crate) fn describe_message_id(
-    world: &World,
-    view: &StreamView<'_>,
-    seq: u64,
-) -> Option<String> {
+fn describe_message_id(world: &World, view: &StreamView<'_>, seq: u64) -> Option<String> {
     let stream = view.best()?.stream;
     let mut remembered = stream.remembered_ids(world.now()).take(MAX_IDS_SEARCHED);
     if let Some(known) = remembered.find(|it| it.seq == seq) {
-        let left = time_left(known.during.end.since(world.now()));
-        return Some(format!(
-            "The stream remembers the ID `{}` for another {left}. Until then, it does not store a retry.",
-            known.id
-        ));
+        return Some(describe_id(&known.id, Some(known.during.end.since(world.now()))));
     }
     let stored = stream.store().get(seq)?;
     let id = stored.header(MSG_ID)?;
     let has_passed = stored.at + stream.config().duplicate_window()? <= world.now();
-    has_passed.then(|| {
-        format!("The duplicate window has passed, so the stream has forgotten the ID `{id}`.")
-    })
+    has_passed.then(|| describe_id(id, None))
 }
 
 /// Returns the line that counts the messages of an origin for its mirror or source.

@@ -56,9 +56,7 @@ pub(crate) fn harm_badges(cluster: &ClusterPanel) -> impl Iterator<Item = Shape>
     cluster.harm.iter().map(|badge| {
         let name = badge.count.name();
         let rect = badge.pill.rect;
-        let button = Shape::rect("harm-badge__plate", rect, rect.h / 2.0)
-            .button(&badge.a11y)
-            .title(badge.count.meaning());
+        let button = Shape::rect("harm-badge__plate", rect, rect.h / 2.0).button(&badge.a11y);
         let (attribute, target) = match &badge.hidden_stream {
             Some(stream) => ("data-entity", stream.id()),
             None => ("data-harm", name.to_owned()),

@@ -29,7 +29,6 @@ pub use diagram::diagram;
 pub use icons::icon;
 pub use motion::motion;
 pub use shape::{Shape, view_box};
-pub use signs::{cell_sign, entry_id};
 pub use stage::{asked_part, background, topology};
 pub use symbols::{sign_path, symbol_path};
 pub use tokens::SLIDE_ATTRIBUTE;

@@ -17,7 +17,7 @@ pub(crate) fn link(link: &LinkLine, focusable: impl Fn(Shape) -> Shape) -> Shape
         LinkLineKind::Gateway => "link gateway",
     };
     let flags = [
-        ("lossy", link.state == LinkState::Lossy),
+        ("lossy", link.state == LinkState::Lossy || link.has_dark_end),
         ("cut", link.state == LinkState::Cut),
         ("blocked", is_blocked(link.state)),
         ("band", link.is_band),

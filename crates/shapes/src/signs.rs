@@ -15,7 +15,7 @@ pub(crate) const COPY_STATE: &str = "badge-above-a-stream";
 pub(crate) const LANE_SIGNS: &str = "lane-symbols";
 
 /// Returns the id of a sign's entry in the glossary.
-pub const fn entry_id(sign: Sign) -> &'static str {
+const fn entry_id(sign: Sign) -> &'static str {
     match sign {
         Sign::Leader => "crown",
         Sign::MetaLeader => "star",
@@ -81,7 +81,7 @@ pub(crate) fn label_with_terms(label: &Label) -> Shape {
 }
 
 /// Returns the sign that a cell shows; none for an ordinary message.
-pub const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign> {
+pub(crate) const fn cell_sign(cell: &Cell, is_unreachable: bool) -> Option<Sign> {
     Some(match cell.kind {
         _ if cell.is_gone_by_harm() => Sign::LostMessage,
         _ if is_unreachable => Sign::Unreachable,

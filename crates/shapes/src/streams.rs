@@ -183,13 +183,12 @@ fn cell(cell: &Cell, unreachable: bool) -> Shape {
         let is_token = cell.rect.w <= cell.rect.h + 0.1;
         let inset = if is_token { 0.0 } else { (cell.rect.h / 8.0).min(6.0) };
         let at = Point::new(cell.rect.right() - 6.0, cell.rect.y + inset);
-        Shape::circle(at, 2.4).attr("class", "cell__ring")
+        Shape::circle(at, if is_token { 4.5 } else { 2.4 }).attr("class", "cell__ring")
     });
     let cross = (cell.kind == CellKind::Hole)
         .then(|| Shape::path("token-mark__cross", cross_path(cell.rect.centre(), 8.0)));
     Shape::entity(&cell.entity, classes(cell_class(cell.kind), &flags))
         .sign(cell_sign(cell, unreachable))
-        .title(&cell.a11y)
         .child(plate.attr("fill", tone.clone()).attr("stroke", tone))
         .children(cell.face.as_ref().map(|it| face(it, cell.tone)))
         .children(cross)

@@ -8,7 +8,7 @@ use windtunnel_text::comma;
 use crate::explanation::{Tense, exact_span};
 
 /// Returns a limit with its value: "`max_msgs` limit of 5".
-pub(crate) fn limit_name(limit: Limit) -> String {
+pub fn limit_name(limit: Limit) -> String {
     match limit {
         Limit::Messages(max) => format!("`max_msgs` limit of {}", comma(max.into())),
         Limit::Bytes(max) => format!("`max_bytes` limit of {}", comma(max.into())),

@@ -1,16 +1,16 @@
-//! Explains the part of a figure's picture that a reader points at. A figure has no inspector and no legend,
-//! so this takes a sentence or two from them: from *Status*, *Why*, the glossary and the story of harm.
+//! Explains the part of the stage that a reader points at. The words phrase the facts that the part carries.
+//! This module gets no world, so it cannot answer another question than the picture has asked.
 
+mod message_words;
 mod spots;
 mod words;
 
-use windtunnel_diagnosis::Facts;
-use windtunnel_engine::world::World;
+use windtunnel_engine::kernel::Time;
 use windtunnel_model::{Explanation, Motion, Point, Rect, Stage};
 use windtunnel_text::list;
 
 use spots::Spot;
-use words::{Explainer, Words, packet_name};
+use words::{Explainer, packet_name};
 
 pub use spots::SpotId;
 
@@ -86,35 +86,19 @@ fn nearest<'a>(
 }
 
 /// Explains a part; none if the picture no longer has it.
-pub fn explain(
-    world: &World,
-    facts: &Facts,
-    stage: &Stage,
-    motion: &Motion,
-    id: &SpotId,
-) -> Option<Explanation> {
+pub fn explain(stage: &Stage, motion: &Motion, now: Time, id: &SpotId) -> Option<Explanation> {
     let spot = spots::all(stage, motion).into_iter().find(|spot| spot.id == *id)?;
-    let Words { title, text } = Explainer { world, facts }.words(spot.part);
-    Some(Explanation { rect: spot.rect, title, text })
+    Some(Explainer { stage, now }.explain(&spot))
 }
 
-/// Explains each part of the picture, in reading order.
-pub fn explain_all(
-    world: &World,
-    facts: &Facts,
-    stage: &Stage,
-    motion: &Motion,
-) -> Vec<Explanation> {
-    let explain = |spot: Spot<'_>| {
-        let Words { title, text } = Explainer { world, facts }.words(spot.part);
-        Explanation { rect: spot.rect, title, text }
-    };
-    spots::all(stage, motion).into_iter().map(explain).collect()
+/// Explains all parts, in reading order.
+pub fn explain_all(stage: &Stage, motion: &Motion, now: Time) -> Vec<Explanation> {
+    spots::all(stage, motion).iter().map(|spot| Explainer { stage, now }.explain(spot)).collect()
 }
 
 /// Returns the sentence that names the packets in flight; none if there are none.
-pub fn in_flight(world: &World, motion: &Motion) -> Option<String> {
+pub fn in_flight(stage: &Stage, motion: &Motion) -> Option<String> {
     let packets = motion.packets.iter().rev().take(MAX_NAMED_PACKETS);
-    let names: Vec<String> = packets.map(|packet| packet_name(world, packet)).collect();
+    let names: Vec<String> = packets.map(|packet| packet_name(stage, packet)).collect();
     (!names.is_empty()).then(|| format!("In flight: {}.", list(&names)))
 }

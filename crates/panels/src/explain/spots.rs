@@ -1,5 +1,6 @@
 //! The parts of a picture that can be asked about, with their places.
 
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::results::Count;
 use windtunnel_model::{
     AppPill, Bar, Cell, ConsumerMark, FeedLine, HarmBadge, IdMark, LaneMark, LinkLine, Motion,
@@ -50,8 +51,14 @@ pub(super) enum Part<'a> {
         cell: &'a Cell,
         is_unreachable: bool,
     },
-    Bar(&'a StreamRow, &'a Bar),
-    Id(&'a StreamRow, &'a IdMark),
+    Bar {
+        row: &'a StreamRow,
+        bar: &'a Bar,
+        /// The server whose row has the bar.
+        server: Option<ProcId>,
+        is_unreachable: bool,
+    },
+    Id(&'a IdMark),
     Stream(&'a StreamRow),
     Consumer(&'a ConsumerMark),
     Mark(&'a ConsumerMark, &'a LaneMark),
@@ -62,7 +69,7 @@ pub(super) enum Part<'a> {
     Server(&'a ServerHex),
     Feed(&'a FeedLine),
     Link(&'a LinkLine),
-    Harm(&'a Entity, &'a HarmBadge),
+    Harm(&'a HarmBadge),
     Packet(&'a Packet),
 }
 
@@ -110,7 +117,7 @@ pub(super) fn all<'a>(stage: &'a Stage, motion: &'a Motion) -> Vec<Spot<'a>> {
     }
     for region in &stage.clusters {
         for badge in &region.harm {
-            let part = Part::Harm(&region.entity, badge);
+            let part = Part::Harm(badge);
             spots.add(&region.entity, Detail::Harm(badge.count), badge.pill.rect, part);
         }
     }
@@ -144,7 +151,7 @@ impl<'a> Spots<'a> {
             self.add_messages(row, 1 + row.replicas.len() + index, &key.cells, &[], row.is_offline);
         }
         for id in &row.ids {
-            self.add(owner, Detail::Id(id.seq), id.rect, Part::Id(row, id));
+            self.add(owner, Detail::Id(id.seq), id.rect, Part::Id(id));
         }
     }
 
@@ -157,17 +164,15 @@ impl<'a> Spots<'a> {
         bars: &'a [Bar],
         is_offline: bool,
     ) {
+        let server = number.checked_sub(1).and_then(|it| row.replicas.get(it)).map(|it| it.server);
         for cell in cells {
             let part = Part::Cell { row, cell, is_unreachable: is_offline && cell.kind.is_held() };
             self.add(&row.entity, Detail::Cell { row: number, seq: cell.seq }, cell.rect, part);
         }
         for (index, bar) in bars.iter().enumerate() {
-            self.add(
-                &row.entity,
-                Detail::Bar { row: number, index },
-                bar.rect,
-                Part::Bar(row, bar),
-            );
+            let is_unreachable = is_offline && bar.kind.is_held();
+            let part = Part::Bar { row, bar, server, is_unreachable };
+            self.add(&row.entity, Detail::Bar { row: number, index }, bar.rect, part);
         }
     }
 

@@ -241,7 +241,8 @@ fn raft(names: Names<'_>, view: &StreamView<'_>, rows: usize) -> Vec<Section> {
     };
     let leader = view.leader();
     let leader_replica = view.replicas.iter().find(|replica| Some(replica.server) == leader);
-    let members = view.replicas.iter().filter_map(|replica| Some((replica, replica.raft?)));
+    let with_log = view.replicas.iter().filter(|it| !stream_content::has_lost_log(it));
+    let members = with_log.filter_map(|replica| Some((replica, replica.raft?)));
     let roles = members.clone().map(|(replica, raft)| Row {
         entity: Some(names.entity(replica.server)),
         tone: (Some(replica.server) == leader).then_some(Tone::Deliver),

@@ -158,7 +158,7 @@ pub enum PlayerCommand {
     Select(Option<Entity>),
     /// Highlights the thing under the pointer or with the keyboard focus, or nothing.
     Hover(Option<Entity>),
-    /// Explains a part of a figure's picture, or ends that.
+    /// Explains a part of the picture, or ends that.
     Ask(Pointer),
     /// Stops long work at the moment that is on screen, and drops the commands that wait for it.
     Cancel,

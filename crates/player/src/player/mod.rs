@@ -211,7 +211,7 @@ impl Player {
 
     /// Returns the tooltip of each part of `model`, which must be the picture of the current moment.
     pub fn explanations(&self, model: &ViewModel) -> Vec<Explanation> {
-        explain_all(self.world(), self.playback.timeline.facts(), &model.stage, &model.motion)
+        explain_all(&model.stage, &model.motion, self.world().now())
     }
 
     /// Returns the calls to show as code for the selected thing.

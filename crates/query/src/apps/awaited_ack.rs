@@ -7,6 +7,8 @@ use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::OutcomeReason;
 
+use crate::format::time_left;
+
 /// The number of an app's latest calls among which its publish is searched.
 const MAX_CALLS: usize = 8;
 
@@ -15,6 +17,13 @@ const MAX_CALLS: usize = 8;
 pub struct AwaitedAck<'a> {
     /// The message.
     pub message: &'a Draft,
+    /// The wait for its ack.
+    pub wait: AckWait,
+}
+
+/// An app's wait for the ack of a publish.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AckWait {
     /// The start of the wait, and its timeout.
     pub during: Range<Time>,
     /// True if the app publishes the message again after the timeout.
@@ -37,14 +46,29 @@ impl<'a> AwaitedAck<'a> {
         })?;
         let request = world.traffic_of(app).and_then(|it| it.requests.iter().next_back());
         let reason = request.and_then(|it| it.reason.as_ref());
-        Some(Self {
-            message,
+        let wait = AckWait {
             during,
             will_retry: matches!(
                 client.activity(),
                 Some(Activity::Publishing { will_retry: true, .. })
             ),
             is_lost: matches!(reason, Some(OutcomeReason::Dropped { is_answer: true, .. })),
-        })
+        };
+        Some(Self { message, wait })
+    }
+}
+
+impl AckWait {
+    /// Describes the wait in a sentence about its app.
+    pub fn describe(&self, now: Time) -> String {
+        let end = if self.will_retry { "publishes it again" } else { "gives up" };
+        let left = time_left(self.during.end.since(now));
+        if self.is_lost {
+            format!(
+                "The ack for its message was lost, which it cannot know, so it {end} in {left}."
+            )
+        } else {
+            format!("It holds its message until the ack arrives, or else {end} in {left}.")
+        }
     }
 }

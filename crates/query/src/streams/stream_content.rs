@@ -5,8 +5,9 @@ use std::sync::Arc;
 use windtunnel_engine::jetstream::consumer::ConsumerCommand;
 use windtunnel_engine::jetstream::raft::{EntryData, LogEntry};
 use windtunnel_engine::jetstream::stream::{Publication, StreamCommand};
+use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::Message;
-use windtunnel_engine::nats::api::StreamState;
+use windtunnel_engine::nats::api::{Storage, StreamState};
 use windtunnel_engine::server::GroupEntry;
 use windtunnel_engine::world::{Replica, World};
 use windtunnel_text::count;
@@ -105,9 +106,16 @@ fn message_in(command: &StreamCommand) -> Option<&Message> {
     }
 }
 
+/// Returns whether a replica's log was in the memory of a server that is down. The engine clears such a log
+/// only when the server restarts.
+pub fn has_lost_log(replica: &Replica<'_>) -> bool {
+    replica.state == ProcState::Down && replica.stream.config().storage == Storage::Memory
+}
+
 /// Returns the commands in a server's log that it has not applied to its stream yet.
 fn unapplied<'a>(replica: &Replica<'a>) -> impl Iterator<Item = &'a StreamCommand> {
-    replica.raft.into_iter().flat_map(|raft| {
+    let raft = if has_lost_log(replica) { None } else { replica.raft };
+    raft.into_iter().flat_map(|raft| {
         let entries =
             (raft.applied() + 1..=raft.last_index()).filter_map(|index| raft.entry(index));
         entries.filter_map(|entry| match &entry.data {

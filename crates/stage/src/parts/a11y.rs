@@ -2,12 +2,11 @@
 
 use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;
-use windtunnel_engine::world::{ConsumerView, Fault, StreamView};
-use windtunnel_model::{AppPill, LinkLine, LinkState, ServerHex, Stage, StreamRow};
+use windtunnel_engine::world::{ConsumerView, StreamView};
+use windtunnel_model::{AppPill, LinkLine, LinkState, Stage, StreamRow};
 use windtunnel_query::Entity;
 use windtunnel_query::format::link_properties;
 use windtunnel_query::names::{Names, served_stream_name};
-use windtunnel_query::outages::faults::faults_besides_state;
 use windtunnel_text::{count, list};
 
 use super::consumer_words::has_lane;
@@ -88,34 +87,6 @@ fn position(view: &ConsumerView<'_>) -> Option<String> {
     })
 }
 
-/// Describes a server and its state. `replica` has the words for its row, if it has one.
-pub(super) fn server(
-    names: Names<'_>,
-    streams: &[StreamView<'_>],
-    faults: &[Fault],
-    hex: &ServerHex,
-    replica: Vec<String>,
-) -> String {
-    let state = hex.state.name();
-    let mut parts = vec![format!("server {}", names.name(hex.process)), state.to_owned()];
-    let leads: Vec<String> = streams
-        .iter()
-        .filter(|stream| stream.leader() == Some(hex.process))
-        .map(|stream| stream.name.to_string())
-        .collect();
-    if !leads.is_empty() {
-        parts.push(format!("leader of {}", list(&leads)));
-    }
-    if hex.meta_leader {
-        let of = if hex.in_super_cluster { " of the super-cluster" } else { "" };
-        parts.push(format!("meta leader{of}"));
-    }
-    // Faults are always spelled out here, even if the server's label has room only for a symbol.
-    parts.extend(faults_besides_state(names, faults, hex.process));
-    parts.extend(replica);
-    parts.join(", ")
-}
-
 /// Describes a stream and its state.
 pub(super) fn stream(names: Names<'_>, stream: &StreamView<'_>, stream_row: &StreamRow) -> String {
     let mut text = format!("stream {}, {}", stream.name, count(stream_row.messages, "message"));
@@ -165,13 +136,9 @@ pub(super) fn consumer(
 }
 
 /// Describes an application and its state.
-pub(super) fn app(names: Names<'_>, pill: &AppPill, does: &str) -> String {
-    let mut parts = vec![format!("app {}", names.name(pill.process)), does.to_owned()];
-    if pill.state != ProcState::Up {
-        parts.push(pill.state.name().to_owned());
-    } else {
-        parts.extend(pill.mark.iter().map(|mark| mark.label.text.clone()));
-    }
+pub(super) fn app(names: Names<'_>, pill: &AppPill) -> String {
+    let mut parts = vec![format!("app {}", names.name(pill.process))];
+    parts.extend_from_slice(&pill.details);
     parts.push(match pill.connected_to {
         Some(server) => format!("connected to {}", names.name(server)),
         None => "not connected".to_owned(),

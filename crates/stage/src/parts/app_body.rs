@@ -66,7 +66,7 @@ pub(super) fn add(cx: StageContext<'_>, place: &AppPlace, card: &mut AppPill) {
         && card.state == ProcState::Up
         && !plain::hides_status(cx, place)
     {
-        add_summary(cx.world().client(place.process).into_iter().flat_map(brief_states), card);
+        add_summary(brief_states(cx.world(), place.process), card);
         if card.is_off
             && let Some(state) = card.words.last_mut()
         {
@@ -297,7 +297,7 @@ fn add_transfer(cx: StageContext<'_>, transfer: &ObjectTransfer, card: &mut AppP
         TransferProgress::NotReceived => ("Failed".to_owned(), "", Tone::Fault),
     };
     let status = format!("{brief}{second_clause}");
-    card.a11y = format!(", {verb} {name}: {status}");
+    card.details.push(format!("{verb} {name} ({status})"));
     let Some(activity) = card.activity.take() else { return };
     if card.rect.h <= TWO_LINE_CARD_HEIGHT {
         let is_checked =

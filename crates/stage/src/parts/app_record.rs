@@ -38,7 +38,7 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
         return;
     }
     let text = parts.join(", ");
-    card.a11y.push_str(&format!(", {text}"));
+    card.details.push(text.clone());
     // The answer to a call of a bucket says more than this count, which includes the first try of a create
     // that succeeds after a delete. So figures and the narrow cards of one flow leave it out.
     let call = world.client(card.process).and_then(last_call);

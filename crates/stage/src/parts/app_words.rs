@@ -3,7 +3,9 @@
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
 use windtunnel_engine::client::object::{self, ObjectResult};
-use windtunnel_engine::client::{Activity, Behaviour, Call, CallOutcome, Client, OpRecord};
+use windtunnel_engine::client::{
+    Activity, Behaviour, Call, CallOutcome, Client, Delivery, OpRecord,
+};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
@@ -13,6 +15,8 @@ use windtunnel_query::apps::activity;
 use windtunnel_query::format::size;
 use windtunnel_query::names::Names;
 use windtunnel_text::{count, escaped};
+
+use super::plain_traffic;
 
 /// The maximum number of characters that are shown of a value.
 const MAX_VALUE_CHARS: usize = 24;
@@ -61,7 +65,8 @@ pub(super) fn activity_line(names: Names<'_>, process: ProcId, width: f64) -> St
     let spec = names.spec(process);
     let max_chars = (width / TextStyle::Small.width("0")) as usize;
     let text = program_state_text(world, process).unwrap_or_else(|| {
-        activity_text(spec, role(names, process), world.client(process), max_chars)
+        let held = held_words(&held_by_hand(world, process));
+        activity_text(spec, role(names, process), world.client(process), held, max_chars)
     });
     // The end of a subject tells more than its beginning.
     match spec.and_then(|spec| spec.publishes.as_ref()) {
@@ -96,8 +101,14 @@ fn activity_text(
     spec: Option<&ClientSpec>,
     role: Role,
     client: Option<&Client>,
+    held: Option<String>,
     max_chars: usize,
 ) -> String {
+    if let Some(held) = held
+        && client.is_some_and(|it| it.app().is_none() && has_fetched(it))
+    {
+        return held;
+    }
     let is_used_by_hand = client.is_some_and(|it| it.activity() == Some(Activity::Off));
     if is_used_by_hand && let Some(words) = client.and_then(last_call_text) {
         return words;
@@ -140,9 +151,13 @@ pub(super) fn is_idle(client: &Client) -> bool {
 }
 
 /// Returns whether a client's status would be only its role, its subject or "idle".
-pub(super) fn has_no_result(client: &Client) -> bool {
-    let has_fetched = last_call(client).is_some_and(|op| is_fetch_or_answer(&op.call));
-    if has_fetched { client.unanswered().is_empty() } else { is_idle(client) }
+pub(super) fn has_no_result(world: &World, app: ProcId) -> bool {
+    let Some(client) = world.client(app) else { return true };
+    if has_fetched(client) { held_by_hand(world, app).is_empty() } else { is_idle(client) }
+}
+
+fn has_fetched(client: &Client) -> bool {
+    last_call(client).is_some_and(|op| is_fetch_or_answer(&op.call))
 }
 
 const fn is_fetch_or_answer(call: &Call) -> bool {
@@ -226,10 +241,28 @@ pub(super) fn failed_write(op: &OpRecord) -> Option<&'static str> {
     }
 }
 
-/// Returns the messages that an app has fetched by hand and not answered: "holds #2, #3".
-fn held_by_hand(client: &Client) -> Option<String> {
-    let seqs: Vec<u64> = client.unanswered().iter().map(|it| it.delivery.stream_seq).collect();
-    match seqs[..] {
+/// Returns the sequences that an app has fetched by hand and not answered, unless their consumer no longer
+/// waits for an answer.
+fn held_by_hand(world: &World, app: ProcId) -> Vec<u64> {
+    let (Some(client), Some(cluster)) = (world.client(app), world.cluster_of(app)) else {
+        return Vec::new();
+    };
+    let mut held = Vec::new();
+    for deliveries in client.unanswered().chunk_by(|a, b| a.op == b.op) {
+        let Delivery { stream, consumer, .. } = &deliveries[0].delivery;
+        let view = world.consumer(cluster, stream, consumer);
+        let best = view.as_ref().and_then(|it| it.best());
+        let seqs = deliveries.iter().map(|it| it.delivery.stream_seq);
+        held.extend(
+            seqs.filter(|seq| best.is_none_or(|it| it.consumer.pending_ack(*seq).is_some())),
+        );
+    }
+    held
+}
+
+/// Returns "holds #2, #3".
+fn held_words(seqs: &[u64]) -> Option<String> {
+    match *seqs {
         [] => None,
         [only] => Some(format!("holds #{only}")),
         [first, second] => Some(format!("holds #{first}, #{second}")),
@@ -238,23 +271,35 @@ fn held_by_hand(client: &Client) -> Option<String> {
 }
 
 /// Returns ever shorter words for the state of a reader whose card has no line for its activity.
-pub(super) fn brief_states(client: &Client) -> Vec<String> {
-    match client.activity() {
+pub(super) fn brief_states(world: &World, app: ProcId) -> Vec<String> {
+    match world.client(app).and_then(Client::activity) {
         Some(Activity::Idle) => vec!["idle".to_owned()],
         Some(Activity::Preparing { .. }) => vec!["not ready".to_owned(), "waiting".to_owned()],
         Some(Activity::Off) => vec!["switched off".to_owned(), "off".to_owned()],
-        _ => match held_by_hand(client) {
-            Some(held) => vec![held, format!("{} held", client.unanswered().len())],
-            None => Vec::new(),
-        },
+        _ => {
+            let held = held_by_hand(world, app);
+            held_words(&held).map_or_else(Vec::new, |it| vec![it, format!("{} held", held.len())])
+        }
     }
+}
+
+/// Returns the value that an app has just read, with the server that has answered: "got mug = 12 from n1".
+pub(super) fn value_with_server(names: Names<'_>, app: ProcId, width: f64) -> Option<String> {
+    let world = names.world();
+    let outcome = last_call(world.client(app)?)?.outcome.as_deref()?;
+    let CallOutcome::Kv(Ok(KvResult::Entry(entry))) = outcome else { return None };
+    let server = world.short_name(plain_traffic::last_answerer(names, app)?);
+    let text = format!("{} from {server}", escaped(&entry.value, MAX_VALUE_CHARS));
+    let key = &entry.key;
+    let texts = [format!("got {key} = {text}"), format!("got {text}"), text];
+    texts.into_iter().find(|text| TextStyle::Small.width(text) <= width)
 }
 
 /// Returns what an app's last call waits for, or its answer.
 fn last_call_text(client: &Client) -> Option<String> {
     let op = last_call(client)?;
     if is_fetch_or_answer(&op.call) && client.app().is_none() {
-        return Some(held_by_hand(client).unwrap_or_else(|| "idle".to_owned()));
+        return Some("idle".to_owned());
     }
     if let Some(words) = failed_write(op) {
         return Some(words.to_owned());

@@ -16,7 +16,7 @@ use windtunnel_query::outages::faults;
 use windtunnel_text::count;
 
 use super::a11y;
-use super::app_words::{activity_line, icon, is_idle, received, role, tone};
+use super::app_words::{activity_line, icon, is_idle, received, role, tone, value_with_server};
 use super::context::StageContext;
 use super::fault_mark::mark;
 use super::places::AppPlace;
@@ -139,7 +139,8 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     let name_y = if is_low { rect.h / 2.0 + 4.0 } else { 19.0 };
     let icon_y = rect.y + if has_body { 16.0 } else { rect.h / 2.0 };
     let fault = if is_fault_told { None } else { mark(cx.names, cx.faults, process, rect.w) };
-    let has_lost_ack = AwaitedAck::find(world, process).is_some_and(|it| it.is_lost);
+    let ack_wait = AwaitedAck::find(world, process).map(|it| it.wait);
+    let has_lost_ack = ack_wait.as_ref().is_some_and(|it| it.is_lost);
     let fault = fault.or_else(|| has_lost_ack.then(|| "ack lost".to_owned()));
     let mut pill = AppPill {
         selected: cx.selected.is_focus(&entity),
@@ -158,6 +159,7 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         words: Vec::new(),
         chips: Vec::new(),
         held: None,
+        ack_wait,
         timer: None,
         slides: cx.followers.iter().any(|it| it.process == process),
         state,
@@ -167,8 +169,10 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
         button,
         mark: fault.map(|text| fault_plate(rect, others, &text)),
         received: client.and_then(received),
+        details: Vec::new(),
         a11y: String::new(),
     };
+    pill.details = details(cx, place, activity_text);
     app_body::add(cx, place, &mut pill);
     if is_slim {
         // The name comes first, because the lane also says which worker has a task.
@@ -189,9 +193,27 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
     }
     placer.take_pills(&pill.mark);
     awaited_ack::add(cx, placer, place, &mut pill);
-    let spoken_activity = client.and_then(activity::describe).unwrap_or(activity_text);
-    pill.a11y = a11y::app(cx.names, &pill, &spoken_activity) + &pill.a11y;
+    pill.a11y = a11y::app(cx.names, &pill);
     pill
+}
+
+/// Returns an app's activity and its faults in full words. `shown` is the activity on its card.
+fn details(cx: StageContext<'_>, place: &AppPlace, shown: String) -> Vec<String> {
+    let world = cx.world();
+    let mut details = Vec::new();
+    match world.client(place.process).and_then(activity::describe) {
+        Some(activity) => details.push(activity),
+        // The words for its transfer follow, and a client that is down has no activity.
+        None if matches!(place.holding, Some(Holding::Object(_)))
+            || world.is_down(place.process) => {}
+        None => details.push(shown),
+    }
+    let state = world.sim().state(place.process).filter(|it| *it != ProcState::Up);
+    details.extend(state.map(|it| it.name().to_owned()));
+    details.extend(cut_off_words(cx, place));
+    details.extend(faults::faults_besides_state(cx.names, cx.faults, place.process));
+    details.dedup();
+    details
 }
 
 /// Moves the line with an app's name to the middle of its card, if the card has nothing else.
@@ -223,6 +245,12 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
         let text =
             if world.connected_to(process).is_some() { "no server" } else { "not connected" };
         return (text.to_owned(), Tone::Muted);
+    }
+    if cx.is_figure
+        && !cx.is_folded(process)
+        && let Some(text) = value_with_server(cx.names, process, width)
+    {
+        return (text, tone);
     }
     match remote_target(cx, place, tone) {
         Some(text) => (text, tone),
@@ -264,7 +292,6 @@ fn move_fault_inside(card: &mut AppPill) {
     let Some(mark) = &mut card.mark else { return };
     let right = card.rect.right() - 1.0;
     if right - mark.rect.w < card.name.rect().right() {
-        card.a11y.push_str(&format!(", {}", mark.label.text));
         *mark = plate(mark.rect.centre(), "!", Tone::Fault);
     }
     *mark = mark

@@ -35,9 +35,7 @@ pub(super) fn add(
     let Some(room) = room(cx, placer, place, card) else { return };
     let world = cx.world();
     let Some(client) = world.client(place.process) else { return };
-    let Some(AwaitedAck { message, during, .. }) = AwaitedAck::find(world, place.process) else {
-        return;
-    };
+    let Some(AwaitedAck { message, wait }) = AwaitedAck::find(world, place.process) else { return };
     let key = StreamKey { jetstream: world.jetstream_of(place.process), name: stream.clone() };
     let tints = cx.tints.borrow();
     let topic = tints.topic(world, &key, None, &message.subject, message.text.as_bytes());
@@ -51,7 +49,7 @@ pub(super) fn add(
         kind: TimerKind::Timeout,
         look: TimerLook::Ring,
         bar: Rect::around(Point::new(room.x + GAP + RING_RADIUS, y), RING_RADIUS),
-        during,
+        during: wait.during,
         text: take_status(client, card, room),
     });
 }

@@ -31,6 +31,8 @@ pub(super) struct CellWords {
     pub(super) number: String,
     /// The subject, or what that means in a bucket or store.
     pub(super) title: String,
+    /// True if a filter or a transform looks at the subject, which then matters more than the note.
+    pub(super) is_title_decisive: bool,
     /// The payload, or its size.
     pub(super) detail: String,
     pub(super) note: Option<String>,
@@ -38,7 +40,7 @@ pub(super) struct CellWords {
     pub(super) note_tone: Option<Tone>,
     /// True on a slide, where a short payload is in large type.
     pub(super) is_presented: bool,
-    /// The harm of the message: "done twice". On a cell with one line, it replaces the note and the subject.
+    /// The harm of the message: "processed twice". On a cell with one line, it replaces the note and the subject.
     pub(super) harm: Option<&'static str>,
     /// True for a removed message, whose number is not bold.
     pub(super) is_outline: bool,
@@ -92,8 +94,11 @@ impl CellWords {
             (Role::Note, self.note.as_deref().unwrap_or_default()),
         ];
         words.retain(|(_, text)| !text.is_empty());
-        let spares =
-            if self.harm.is_some() { [Role::Note, Role::Title] } else { [Role::Title, Role::Note] };
+        let spares = if self.harm.is_some() || self.is_title_decisive {
+            [Role::Note, Role::Title]
+        } else {
+            [Role::Title, Role::Note]
+        };
         for spare in spares {
             if words.len() > ((height / LINE_HEIGHT) as usize).min(3) {
                 words.retain(|(role, _)| *role != spare);

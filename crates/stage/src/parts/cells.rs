@@ -198,7 +198,7 @@ impl Painter<'_> {
     fn gap(&self, seqs: &RangeInclusive<u64>, rect: Rect) -> Option<Bar> {
         let kind = self.sequences.kind_at(*seqs.start())?;
         let seqs = *seqs.start()..=last_seq(self.sequences.stream).min(*seqs.end());
-        Some(Bar { seqs, rect, kind, harm: None, tone: Tone::Edge, label: None })
+        Some(Bar { seqs, rect, kind, is_uniform: true, harm: None, tone: Tone::Edge, label: None })
     }
 
     fn cell(&self, seq: u64, rect: Rect) -> Option<Cell> {
@@ -221,7 +221,6 @@ impl Painter<'_> {
             Some(words) if words.has_room_for_number(rect.w) => words.write(&mut cell),
             _ => self.number(&mut cell),
         }
-        cell.a11y.extend(cell.note.iter().map(|note| format!(", {}", note.text)));
         Some(cell)
     }
 
@@ -232,10 +231,6 @@ impl Painter<'_> {
             .min(self.tokens.side().max(TextStyle::Mono.width(&seq.to_string()) + CELL_GAP));
         let mut token = self.cell(seq, Rect { x: column.centre().x - w / 2.0, w, ..column })?;
         self.number(&mut token);
-        if let Some(words) = self.sequences.trouble_words(seq) {
-            let trouble = words.harm.or(words.note.as_deref());
-            token.a11y.extend(trouble.map(|text| format!(", {text}")));
-        }
         Some(token)
     }
 

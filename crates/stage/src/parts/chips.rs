@@ -8,6 +8,7 @@ use windtunnel_engine::nats::{LAST_SUBJECT_SEQUENCE, Message};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::StreamKey;
+use windtunnel_model::caption_builder::inbox_owner;
 use windtunnel_model::{Chip, ChipLook, Face, Point, Rect, Stage, StreamRow, Tone};
 use windtunnel_query::Entity;
 use windtunnel_text::short;
@@ -91,6 +92,7 @@ pub(super) fn message_chip(
             cell.and_then(|cell| cell.content.first()).map_or("chunk", |it| &it.text).to_owned()
         }
         None if shows_only_payloads(world, stage, stream_row, subject) => payload(&message.payload),
+        None if !is_publish && inbox_owner(subject).is_some() => "answer".to_owned(),
         None => subject.to_owned(),
     };
     let content = short(&content, MAX_TEXT_CHARS);

@@ -82,7 +82,16 @@ pub(super) struct Note {
     pub(super) tone: Tone,
 }
 
-/// Returns the note on what holds a consumer back, unless it only waits for a pull request.
+/// Returns what holds a consumer with a lane back, unless it only waits for a pull request.
+pub(super) fn shown_hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<Hold> {
+    if !has_lane(consumer) || consumer.leader().is_none() {
+        return None;
+    }
+    let held = consumer.best()?.consumer.hold(cx.world().now(), DeliveryKind::First);
+    held.filter(|it| *it != Hold::NoPull)
+}
+
+/// Returns the note on a consumer that has no leader, or is held back.
 pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<Note> {
     let note = |texts: &[&str], tone| {
         Some(Note { texts: texts.iter().map(ToString::to_string).collect(), tone })
@@ -90,12 +99,8 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     if consumer.leader().is_none() {
         return note(&["no leader"], Tone::Fault);
     }
-    if !has_lane(consumer) {
-        return None;
-    }
-    let held = consumer.best()?.consumer.hold(cx.world().now(), DeliveryKind::First)?;
+    let held = shown_hold(cx, consumer)?;
     let tone = match held {
-        Hold::NoPull => return None,
         Hold::Pacing(_) | Hold::Standby => Tone::Muted,
         _ => Tone::Deliver,
     };

@@ -78,6 +78,8 @@ pub(super) fn mark(
         at,
         lane,
         labels: Vec::new(),
+        is_named: has_lane(consumer),
+        hold: consumer_words::shown_hold(cx, consumer),
         paused: info.as_ref().is_some_and(|info| info.paused),
         has_leader: consumer.leader().is_some(),
         selected: cx.selected.is_focus(&entity),

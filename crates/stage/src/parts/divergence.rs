@@ -23,7 +23,6 @@ pub(super) fn mark(cx: StageContext<'_>, owner: &StreamView<'_>, stream_row: &mu
         let rows = stream_row.replicas.iter_mut().filter(|row| row.server == server);
         for cell in rows.flat_map(|row| &mut row.cells).filter(|cell| seqs.contains(&cell.seq)) {
             cell.differs = true;
-            cell.a11y.push_str(&format!(", not the message that {} has there", owner.name));
             // The stream has another message under this sequence, or none.
             cell.is_lit = false;
             cell.selected = false;
@@ -31,12 +30,11 @@ pub(super) fn mark(cx: StageContext<'_>, owner: &StreamView<'_>, stream_row: &mu
         }
     }
     for divergence in cx.divergences {
-        let Some(other) = divergence.other(owner.cluster, owner.name) else { continue };
-        let stream = other.name;
-        let cluster = cx.names.cluster(other.cluster);
+        if divergence.other(owner.cluster, owner.name).is_none() {
+            continue;
+        }
         for cell in stream_row.all_cells_mut().filter(|cell| divergence.differs(cell.seq)) {
             cell.differs = true;
-            cell.a11y.push_str(&format!(", a different message in {stream} in {cluster}"));
         }
     }
 }

@@ -19,7 +19,7 @@ use super::cell_ranges::OLDER;
 use super::cells::CellRow;
 use super::context::{Paint, StageContext, message_entity};
 use super::sequences::Sequences;
-use super::single_cell::plain_cell;
+use super::single_cell::{add_message, plain_cell};
 use crate::layout::labels::{fit, fit_name, in_row};
 
 /// The limits of the size of a revision's icon.
@@ -269,14 +269,14 @@ fn revision(
     let tint = paint.tone;
     let marker = bucket::word(revision);
     let is_old = key.last() != Some(revision);
-    let (kind, a11y_prefix) = match marker {
-        Some(word) => (CellKind::Tombstone, format!("{word} marker, ")),
-        None if is_old => (CellKind::Old, "earlier value, ".to_owned()),
-        None if cx.draw.keys => (CellKind::Current, String::new()),
-        None => (CellKind::Live, String::new()),
+    let kind = match marker {
+        Some(_) => CellKind::Tombstone,
+        None if is_old => CellKind::Old,
+        None if cx.draw.keys => CellKind::Current,
+        None => CellKind::Live,
     };
     let mut cell = plain_cell(cx, owner, seq, kind, rect);
-    cell.a11y.insert_str(0, &a11y_prefix);
+    add_message(&revision.message, &mut cell);
     // Where being solid means being current, the caption makes no other revision solid.
     cell.is_lit &= !cx.draw.keys;
     cell.tone = tint;

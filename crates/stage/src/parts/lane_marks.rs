@@ -47,20 +47,31 @@ impl MarkPainter<'_> {
         for Column { seqs, rect } in columns {
             let message =
                 if seqs.start() == seqs.end() { self.state.message(*seqs.start()) } else { None };
-            let single = message.map(|it| RangeState { state: it.state, count: None });
-            let Some(RangeState { state, count }) = single.or_else(|| self.state.range(seqs))
+            let single = message.map(|it| RangeState::uniform(it.state));
+            let Some(RangeState { state, count, others }) =
+                single.or_else(|| self.state.range(seqs))
             else {
                 continue;
             };
             let rect = Rect { x: rect.x, w: rect.w, ..self.strip };
             let is_token = self.scale != Scale::Cards && seqs.start() == seqs.end();
-            let mut mark =
-                LaneMark { seqs: seqs.clone(), rect, state, count, label: None, is_token };
+            let status = message.map(|it| it.status);
+            let mut mark = LaneMark {
+                seqs: seqs.clone(),
+                rect,
+                state,
+                count,
+                others,
+                status,
+                label: None,
+                is_token,
+            };
             if state.style().look == MarkLook::Skipped
                 && self.scale == Scale::Cards
                 && let Some(previous) = lane.marks.pop_if(|previous| is_same_run(previous, &mark))
             {
                 mark.seqs = *previous.seqs.start()..=*seqs.end();
+                mark.status = None;
                 mark.rect = previous.rect.union(&rect);
             }
             mark.label = label(&mark, lane.next.is_some_and(|next| seqs.contains(&next)));

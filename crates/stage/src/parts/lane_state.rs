@@ -42,11 +42,19 @@ pub(super) struct MessageState {
 }
 
 /// The most important state among the messages of a range.
-#[derive(Clone, Copy)]
 pub(super) struct RangeState {
     pub(super) state: MarkState,
     /// The number of messages in that state; none if it is true of all.
     pub(super) count: Option<MarkCount>,
+    /// The other states that were counted, each with its number of messages.
+    pub(super) others: Vec<(MarkState, u64)>,
+}
+
+impl RangeState {
+    /// Returns the state of a range whose messages are all alike.
+    pub(super) const fn uniform(state: MarkState) -> Self {
+        Self { state, count: None, others: Vec::new() }
+    }
 }
 
 impl<'a> LaneState<'a> {
@@ -104,7 +112,7 @@ impl<'a> LaneState<'a> {
         let state = HARMS.into_iter().find(|it| states.contains(it))?;
         let count = states.iter().filter(|it| **it == state).count() as u64;
         let count = if is_complete { MarkCount::Exact(count) } else { MarkCount::AtLeast(count) };
-        Some(RangeState { state, count: Some(count) })
+        Some(RangeState { state, count: Some(count), others: Vec::new() })
     }
 
     /// Returns the state of the message that the stream has or had under a sequence, if that is known.
@@ -171,8 +179,9 @@ impl<'a> LaneState<'a> {
             self.count_open(&seqs, &mut add);
             self.count_finished(&seqs, &mut add);
         }
-        let of_all = |state| Some(RangeState { state, count: None });
-        match MarkState::VARIANTS.iter().copied().find(|state| counts[*state as usize] > 0) {
+        let of_all = |state| Some(RangeState::uniform(state));
+        let mut found = MarkState::VARIANTS.iter().copied().filter(|it| counts[*it as usize] > 0);
+        match found.next() {
             Some(state @ (MarkState::FilteredOut | MarkState::BeforeStart))
                 if counts[state as usize] == length =>
             {
@@ -180,7 +189,9 @@ impl<'a> LaneState<'a> {
             }
             Some(MarkState::Passed) => of_all(MarkState::Passed),
             Some(state) => {
-                Some(RangeState { state, count: Some(MarkCount::Exact(counts[state as usize])) })
+                let count = Some(MarkCount::Exact(counts[state as usize]));
+                let others = found.map(|it| (it, counts[it as usize])).collect();
+                Some(RangeState { state, count, others })
             }
             None if *seqs.end() < self.consumer.start() && !self.may_have_delivered(&seqs) => {
                 of_all(MarkState::BeforeStart)

@@ -1,10 +1,11 @@
 //! One line for all links between two regions, from panel to panel.
 
-use windtunnel_engine::kernel::{LinkSpec, ProcId};
+use windtunnel_engine::kernel::{LinkSpec, ProcId, ProcState};
 use windtunnel_engine::world::{self, ClusterId, ClusterLink, World};
 use windtunnel_model::{FeedLine, LinkLine, LinkLineKind, LinkState, Path, Point, Rect, Stage};
 use windtunnel_query::Entity;
 use windtunnel_query::format::link_properties;
+use windtunnel_query::outages::partition::is_region_down;
 use windtunnel_query::outages::retry::Retry;
 use windtunnel_text::count;
 
@@ -123,7 +124,10 @@ fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Op
     pairs.retain(|[a, b]| has_leaf_line(world, *a, *b));
     let (drawn, remark) = bundled_line(cx, &pairs, join)?;
     let is_connected = |[a, b]: &&[ProcId; 2]| {
-        world.server(*a).is_some_and(|server| server.router().leafs().any(|leaf| leaf.peer == *b))
+        // A server that is down keeps its last connections in its state.
+        !world.is_down(*a)
+            && !world.is_down(*b)
+            && world.server(*a).is_some_and(|it| it.router().leafs().any(|leaf| leaf.peer == *b))
     };
     let connected = pairs.iter().filter(is_connected).count();
     let link = world.sim().link(drawn.ends[0], drawn.ends[1]);
@@ -139,8 +143,8 @@ fn bundle(cx: StageContext<'_>, placer: &mut LabelPlacer, join: &Join<'_>) -> Op
     Some(drawn)
 }
 
-/// Returns one line for the links between several pairs of servers and a remark for its label: how many are
-/// broken, if only some are, or else the next attempt to connect.
+/// Returns one line for the links between several pairs of servers and a remark for its label: that an end
+/// is down, how many are broken if only some are, or else the next attempt to connect.
 pub(super) fn bundled_line(
     cx: StageContext<'_>,
     pairs: &[[ProcId; 2]],
@@ -163,6 +167,7 @@ pub(super) fn bundled_line(
     let mut drawn = LinkLine {
         bundled: others.to_vec(),
         state: line_state,
+        has_dark_end: join.clusters.iter().any(|it| is_region_down(world, *it)),
         retry: Retry::for_link(world, join.clusters),
         is_band: join.is_band,
         ..line(cx, a, b, join.path.clone(), None)
@@ -173,7 +178,9 @@ pub(super) fn bundled_line(
         drawn.highlighted |= cx.hovered.link(*a, *b) || cx.hovered.is_focus(&entity);
     }
     let is_partly_broken = line_state == LinkState::Lossy && broken.len() < pairs.len();
-    let remark = if is_partly_broken {
+    let remark = if drawn.has_dark_end && line_state.fault_word().is_none() {
+        Some(ProcState::Down.name().to_owned())
+    } else if is_partly_broken {
         Some(format!("{} of {} broken", broken.len(), pairs.len()))
     } else if cx.layout.hub().is_some() {
         drawn.retry.and_then(|retry| retry.texts().pop())
@@ -185,10 +192,8 @@ pub(super) fn bundled_line(
 
 /// Describes the state of a line for screen readers.
 pub(super) fn describe_link(state: LinkState, spec: Option<LinkSpec>) -> String {
-    match state {
-        LinkState::Ok | LinkState::Lossy => spec.map_or_else(String::new, |s| link_properties(&s)),
-        LinkState::Cut => "cut".to_owned(),
-        LinkState::BlockedForward | LinkState::BlockedBack => "one way only".to_owned(),
-        LinkState::BlockedBoth => "nothing gets through".to_owned(),
+    match state.fault_word() {
+        Some(word) => word.to_owned(),
+        None => spec.map_or_else(String::new, |it| link_properties(&it)),
     }
 }

@@ -215,6 +215,7 @@ pub(super) fn line(
         path,
         is_band: false,
         state: link.map_or(LinkState::Ok, |link| state(link, a < b)),
+        has_dark_end: false,
         connected: false,
         retry: None,
         pill: None,
@@ -258,8 +259,9 @@ pub(super) fn with_label(
     let is_named =
         line.kind == LinkLineKind::Leaf && links.any(|link| link.kind == world::LinkKind::Gateway);
     let named = if is_named { text.as_ref().map(|text| format!("leaf {text}")) } else { None };
-    let is_passable =
-        matches!(line.state, LinkState::Ok | LinkState::Lossy) && line.retry.is_none();
+    let is_passable = matches!(line.state, LinkState::Ok | LinkState::Lossy)
+        && line.retry.is_none()
+        && !line.has_dark_end;
     let unusual_spec = if is_unusual && is_passable { spec } else { None };
     let short = unusual_spec.map(|spec| match spec.loss.numerator {
         0 => format_delay(spec.latency),

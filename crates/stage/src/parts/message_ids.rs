@@ -50,6 +50,7 @@ pub(super) fn add(
             (None, Some(None)) => (IdState::Absent, "no ID", Tone::Faint),
             _ => continue,
         };
+        let id = if state == IdState::Absent { "" } else { text }.into();
         let style = TextStyle::SmallMono;
         let for_ring = if known.is_some() { RING_WIDTH } else { 0.0 };
         let text = fit_name(text, style, rect.w - for_ring - PAD);
@@ -67,7 +68,9 @@ pub(super) fn add(
             during: it.during.clone(),
             text: None,
         }));
-        marks.push(IdMark { seq, rect: plate, label: centred(text, words, style, tone), state });
+        let label = centred(text, words, style, tone);
+        let until = known.map(|it| it.during.end);
+        marks.push(IdMark { seq, rect: plate, label, id, until, state });
     }
     let free_to = marks.first().map_or(line.right(), |mark| mark.rect.x);
     let headings = ["IDs remembered", "IDs"].into_iter();
@@ -76,7 +79,7 @@ pub(super) fn add(
     stream_row.statuses.extend(headings.map(heading).find(|it| it.rect().right() + PAD <= free_to));
     let known =
         marks.iter().filter(|it| matches!(it.state, IdState::Remembered | IdState::Recognised));
-    stream_row.a11y.extend(known.map(|mark| format!("; remembers the ID {}", mark.label.text)));
+    stream_row.a11y.extend(known.map(|mark| format!("; remembers the ID {}", mark.id)));
     stream_row.ids = marks;
 }
 

@@ -239,10 +239,7 @@ fn tags_on_stage(
     if duplicate_ack(sent.frame, class).is_some() {
         return ["✓ duplicate: not stored", "✓ duplicate"].map(str::to_owned).into();
     }
-    let plain = match sent.frame.message() {
-        Some(message) if stage.is_figure => plain_traffic::tag(message, class),
-        _ => None,
-    };
+    let plain = if stage.is_figure { plain_traffic::tag(names, stage, sent, class) } else { None };
     Vec::from_iter(plain.map(|text| short(&text, MAX_TAG_CHARS)).or_else(|| tag(sent.frame, class)))
 }
 

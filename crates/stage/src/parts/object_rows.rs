@@ -5,12 +5,13 @@ use windtunnel_engine::world::bucket::Object;
 use windtunnel_model::{Anchor, CardRow, CellKind, Rect, TextStyle, Tone};
 use windtunnel_query::format::size;
 use windtunnel_query::stores::bucket;
+use windtunnel_query::streams::stream_content::get;
 use windtunnel_text::{count, escaped, short};
 
 use super::bucket_rows::{Entry, UploadState};
 use super::chunk_bar::runs;
 use super::context::{StageContext, message_entity};
-use super::single_cell::plain_cell;
+use super::single_cell::{add_message, plain_cell};
 use crate::layout::labels::{fit, fit_name, in_row};
 
 /// The space between two columns.
@@ -104,7 +105,7 @@ impl ObjectColumns {
                     plain_cell(cx, owner, object.meta.seq, kind, Rect { x, w: META_WIDTH, ..bar });
                 cell.tone = cx.upload_tone(contents.nuid);
                 word.clone_into(&mut cell.label.text);
-                cell.a11y.insert_str(0, "meta message, ");
+                add_message(&object.meta, &mut cell);
                 drawn.cells.push(cell);
                 x += META_WIDTH + 3.0;
             }
@@ -208,9 +209,12 @@ fn add_chunks(
         cell.label.text = if fits { text } else { String::new() };
         cell.label.style = TextStyle::Small;
         cell.is_lit &= first == last;
+        if let Some(chunk) = owner.best().and_then(|best| get(best.stream, *first)) {
+            add_message(chunk, &mut cell);
+        }
+        cell.facts.last_seq = (first != last).then_some(*last);
         if contents.kind == CellKind::Orphan {
             cell.tone = Tone::Fault;
-            cell.a11y.insert_str(0, "orphaned chunk, ");
         } else {
             cell.tone = cx.upload_tone(contents.nuid);
         }

@@ -96,7 +96,6 @@ pub(super) fn draw_strip(sequences: &Sequences<'_>, cell: &mut Cell) -> bool {
     } else {
         cell.kind = CellKind::Hole;
         cell.label.tone = Tone::Fault;
-        cell.a11y.push_str(", which its object still needs");
     }
     true
 }

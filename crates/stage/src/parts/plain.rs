@@ -114,6 +114,9 @@ pub(super) fn hides_status(cx: StageContext<'_>, place: &AppPlace) -> bool {
         // Without an arrow, only the status says what the app is for.
         Some(Activity::Idle | Activity::Publishing { .. }) => has_arrow,
         Some(_) => false,
-        None => !matches!(place.holding, Some(Holding::Object(_))) && has_no_result(client),
+        None => {
+            !matches!(place.holding, Some(Holding::Object(_)))
+                && has_no_result(world, place.process)
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! The traffic of a figure: messages, their acks, and the reads of apps. Requests to the JetStream API appear
 //! only if the file asks for them, and their replies also if they tell an app of an error.
 
-use windtunnel_engine::kernel::EventKind;
+use windtunnel_engine::kernel::{EventId, EventKind, ProcId};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::nats::api::PubAck;
@@ -17,6 +17,8 @@ use super::elections::is_for_stream_in_rows;
 
 /// The number of a reply's causes among which its request is looked for.
 const MAX_CAUSES: usize = 24;
+/// The number of events after a request among which its reply is looked for.
+const MAX_EVENTS_TO_REPLY: u64 = 600;
 
 /// Returns whether a stage draws a frame of this class.
 pub(super) fn is_drawn(
@@ -63,8 +65,37 @@ fn request_of<'a>(names: Names<'a>, reply: &SentFrame<'_>) -> Option<&'a Message
     })
 }
 
+/// Returns the server that has written a reply. Other servers may have passed it on.
+fn answerer(names: Names<'_>, reply: &SentFrame<'_>) -> ProcId {
+    let mut server = reply.event.place;
+    for cause in causes(names, reply.event.id).take(MAX_CAUSES) {
+        let EventKind::Sent { frame, .. } = &cause.kind else { continue };
+        if frame.message().is_none_or(|it| it.answered_by.is_none()) {
+            break;
+        }
+        server = cause.place;
+    }
+    server
+}
+
+/// Returns the server that has answered an app's latest request, while the trace shows that.
+pub(super) fn last_answerer(names: Names<'_>, app: ProcId) -> Option<ProcId> {
+    let request = names.world().traffic_of(app)?.requests.iter().next_back()?;
+    let inbox = request.message.reply.as_ref()?;
+    let later = (1..MAX_EVENTS_TO_REPLY).filter_map(|n| names.sent(EventId(request.event.0 + n)));
+    let mut to_app = later.filter(|sent| sent.to == app);
+    let reply = to_app.find(|sent| sent.frame.message().is_some_and(|it| it.subject == *inbox))?;
+    Some(answerer(names, &reply))
+}
+
 /// Returns the text beside a packet, if a figure has plainer words than those of the wire: "get mug".
-pub(super) fn tag(message: &Message, class: Class) -> Option<String> {
+pub(super) fn tag(
+    names: Names<'_>,
+    stage: &Stage,
+    sent: &SentFrame<'_>,
+    class: Class,
+) -> Option<String> {
+    let message = sent.frame.message()?;
     match class {
         Class::Control if is_read(message) => {
             let subject = message.subject.find("$KV.").and_then(|at| message.subject.get(at..));
@@ -75,6 +106,11 @@ pub(super) fn tag(message: &Message, class: Class) -> Option<String> {
             )
         }
         Class::ControlReply if is_failure(message) => Some("error".to_owned()),
+        Class::ControlReply if request_of(names, sent).is_some_and(is_read) => {
+            let server = answerer(names, sent);
+            let hex = stage.servers.iter().find(|it| it.process == server && !it.is_hidden)?;
+            Some(format!("{}'s answer", hex.name.text))
+        }
         Class::Ack => {
             let ack = PubAck::in_answer(message).filter(|ack| ack.seq > 0)?;
             let is_bucket =

@@ -112,12 +112,13 @@ impl Run {
                     && last.harm == harm
                     && is_same_log
             };
-            let seqs =
-                bars.pop_if(continues).map_or(start, |last| *last.seqs.start())..=*seqs.end();
+            let joined = bars.pop_if(continues);
+            let is_uniform = change > *seqs.end() && joined.as_ref().is_none_or(|it| it.is_uniform);
+            let seqs = joined.map_or(start, |last| *last.seqs.start())..=*seqs.end();
             let place = self.part(&seqs);
             let rect = Rect { w: (place.w - BAR_GAP).max(BAR_GAP), ..place };
             let tone = tone(cx, sequences, &seqs);
-            bars.push(Bar { seqs, rect, kind, harm, tone, label: None });
+            bars.push(Bar { seqs, rect, kind, is_uniform, harm, tone, label: None });
         }
         bars
     }

@@ -4,7 +4,8 @@ use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::world::ConsumerView;
-use windtunnel_engine::world::results::Count;
+use windtunnel_engine::world::bucket::SubjectKind;
+use windtunnel_engine::world::results::{Count, RemovalCause};
 use windtunnel_model::Cell;
 use windtunnel_query::streams::stream_content::{self, StoredMessage};
 
@@ -80,7 +81,8 @@ impl Sequences<'_> {
         // One subject is enough to show what a source's transform or filter does.
         let is_example =
             seq == self.stream.store().last_seq() && !self.stream.config().sources.is_empty();
-        let is_needless = (cx.is_presented || is_implied) && !self.is_subject_decisive();
+        words.is_title_decisive = self.is_subject_decisive();
+        let is_needless = (cx.is_presented || is_implied) && !words.is_title_decisive;
         if (is_needless || (is_brief && !is_example))
             && self.contents.is_none()
             && !message.payload.is_empty()
@@ -142,8 +144,12 @@ impl Sequences<'_> {
         })
     }
 
-    /// Returns why the stream removed a message; none if that is not recorded.
     fn removal_label(&self, seq: u64) -> Option<String> {
+        Some(removal::label(self.removal_cause(seq)?).to_owned())
+    }
+
+    /// Returns why the stream removed a message; none if that is not recorded.
+    pub(super) fn removal_cause(&self, seq: u64) -> Option<RemovalCause> {
         let world = self.cx.world();
         let stream = self.owner.key();
         let (id, tracked) = world.tracked_at(&stream, seq, Time::MAX)?;
@@ -152,7 +158,7 @@ impl Sequences<'_> {
         if removed.moment.at < world.stream_log(&stream)?.created {
             return None;
         }
-        Some(removal::label(removed.cause).to_owned())
+        Some(removed.cause)
     }
 
     /// Returns the words for a log entry, which gets its sequence only when it is stored.
@@ -168,13 +174,31 @@ impl Sequences<'_> {
         }
     }
 
-    /// Returns the words that even a narrow cell shows: for harm, damage or a redelivery.
+    /// Returns the words that even a narrow cell shows: for harm, an outdated value, damage or a redelivery.
     pub(super) fn trouble_words(&self, seq: u64) -> Option<CellWords> {
         if let Some(harm) = self.harm_at(seq) {
             return Some(CellWords { harm: Some(harm.state()), ..CellWords::numbered(seq) });
         }
+        if let Some(message) = self.outdated_value(seq) {
+            return Some(CellWords {
+                detail: payload(&message.payload),
+                ..CellWords::numbered(seq)
+            });
+        }
         let note = self.damage_note(seq).or_else(|| self.redelivery_note(seq))?;
         Some(CellWords { note: Some(note), ..CellWords::numbered(seq) })
+    }
+
+    /// Returns the message with which a replica would answer for a key, if the bucket has a later one.
+    fn outdated_value(&self, seq: u64) -> Option<&StoredMessage> {
+        let own = self.replica?.stream.store();
+        let message = own.get(seq)?;
+        let is_key = matches!(SubjectKind::parse(&message.subject), Some(SubjectKind::Key { .. }));
+        if !is_key || own.last_of(&message.subject)?.seq != seq {
+            return None;
+        }
+        let latest = self.owner.best()?.stream.store().last_of(&message.subject)?;
+        (latest.seq > seq).then_some(&**message)
     }
 
     fn damage_note(&self, seq: u64) -> Option<String> {

@@ -29,8 +29,8 @@ const BAND_MARGIN: f64 = 4.0;
 pub(super) struct ServerRole {
     /// True if the words name all its faults.
     pub(super) names_faults: bool,
-    /// The state of its replica, for screen readers.
-    pub(super) a11y: Vec<String>,
+    /// The state of its replica in full words, for which the stage may have no room.
+    pub(super) details: Vec<String>,
 }
 
 /// A line below the role.
@@ -94,17 +94,22 @@ pub(super) fn add(
         && let messages @ 1.. = unsynced(world, replica)
         && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
     {
-        let text = format!("{} to flush", grouped(messages));
+        let text = format!("{} not on disk", grouped(messages));
         details.push(Detail { text, tone: Tone::Faint });
     }
 
-    add_words(role(world, hex, replica), &details, row, hex);
+    let role = role(world, hex, replica);
+    // The state of a server, and the streams that it leads, are told of every server.
+    let is_told =
+        hex.state != ProcState::Up || stream.is_some_and(|it| it.leader() == Some(server));
+    let untold_role = if is_told { None } else { role.as_ref().map(|it| it.text.clone()) };
+    add_words(role, &details, row, hex);
     let is_named = |fault: &String| hex.words.iter().any(|label| label.text == *fault);
     let contents =
         stream.zip(replica).map(|(stream, replica)| describe(stream, replica, &diverged));
     ServerRole {
         names_faults: faults.iter().all(is_named),
-        a11y: reach.into_iter().chain(contents).collect(),
+        details: untold_role.into_iter().chain(reach).chain(contents).collect(),
     }
 }
 
@@ -142,8 +147,8 @@ pub(super) fn is_cut_off(world: &World, cluster: ClusterId, server: ProcId) -> b
 fn role(world: &World, hex: &ServerHex, replica: Option<&Replica<'_>>) -> Option<Detail> {
     let has_stopped = world.server(hex.process).is_some_and(Server::has_stopped_jetstream);
     let (text, tone) = match hex.state {
-        ProcState::Down => ("down", Tone::Fault),
-        ProcState::Paused => ("paused", Tone::Deliver),
+        ProcState::Down => (hex.state.name(), Tone::Fault),
+        ProcState::Paused => (hex.state.name(), Tone::Deliver),
         ProcState::Up if replica?.is_leader => ("leader", Tone::Text),
         ProcState::Up if has_stopped => ("JetStream off", Tone::Fault),
         ProcState::Up => match replica?.raft?.role() {
@@ -161,7 +166,7 @@ fn disputed_term(stream: &StreamView<'_>, replica: &Replica<'_>) -> Option<Strin
     stream_health::rivals(stream).contains(&replica.server).then(|| format!("term {term}"))
 }
 
-/// Describes how much of a stream a replica has.
+/// Describes how far a replica has got. It claims nothing about the whole stream, which may have lost messages.
 fn describe(
     stream: &StreamView<'_>,
     replica: &Replica<'_>,
@@ -169,19 +174,19 @@ fn describe(
 ) -> String {
     let seqs_of = |server| diverged.iter().find(|it| it.server == server).map(|it| &it.seqs);
     if let Some(seqs) = seqs_of(replica.server) {
-        let (name, messages) = (stream.name, count(seqs.len() as u64, "message"));
-        return format!("has diverged: it holds {messages} that {name} does not have");
+        let messages = count(seqs.len() as u64, "message");
+        return format!("diverged: it holds {messages} that the stream does not have");
     }
     let own = last_seq(replica.stream);
     let in_step = stream.replicas.iter().filter(|it| seqs_of(it.server).is_none());
     let highest = in_step.map(|it| last_seq(it.stream)).fold(own, u64::max);
-    let stored = if own < highest {
-        format!("has {} up to message {own} of {highest}", stream.name)
-    } else {
-        format!("has all of {}", stream.name)
+    let stored = match own {
+        0 => "its replica is empty".to_owned(),
+        _ if own < highest => format!("its replica is at sequence {own} of {highest}"),
+        _ => format!("its replica is at sequence {own}"),
     };
     match last_seq_with_log(replica).saturating_sub(own) {
         0 => stored,
-        in_log => format!("{stored}, {} only in its log", count(in_log, "message")),
+        in_log => format!("{stored}, with {} more in its log", grouped(in_log)),
     }
 }

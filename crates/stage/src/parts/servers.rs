@@ -2,10 +2,12 @@
 
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::ClusterId;
+use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_model::{Point, Rect, ServerHex, TextStyle, Tone};
 use windtunnel_query::Entity;
+use windtunnel_query::outages::faults::faults_besides_state;
+use windtunnel_text::list;
 
-use super::a11y;
 use super::fault_mark::mark;
 use super::{StageContext, plain, server_roles, stream_health};
 use crate::layout::labels::{LabelPlacer, centred, fit, plate};
@@ -30,13 +32,13 @@ pub(super) fn draw(
             };
             let mut hex = hexagon(cx, id, process, *centre, layout.radius);
             hex.is_hidden = is_hidden;
-            let mut replica_a11y = Vec::new();
+            let mut of_replica = Vec::new();
             let mut has_unnamed_faults = mark(cx.names, cx.faults, process, 0.0).is_some();
             match layout.rows.get(n) {
                 Some(row) => {
                     let role = server_roles::add(cx, id, *row, selection, &mut hex);
                     has_unnamed_faults &= !role.names_faults;
-                    replica_a11y = role.a11y;
+                    of_replica = role.details;
                 }
                 None if cluster.servers.len() == 1 || is_hidden => {}
                 None => add_crown(cx, id, selection, &mut hex),
@@ -48,11 +50,33 @@ pub(super) fn draw(
             }
             placer.take(hex.rect());
             placer.take_labels(&hex.words);
-            hex.a11y = a11y::server(cx.names, cx.streams, cx.faults, &hex, replica_a11y);
+            hex.details = details(cx, &hex, of_replica);
+            hex.a11y = format!("server {}, {}", cx.names.name(process), hex.details.join(", "));
             drawn.push(hex);
         }
     }
     drawn
+}
+
+/// Returns a server's state, the drawn streams that it leads, its faults, and the words for its row.
+fn details(cx: StageContext<'_>, hex: &ServerHex, of_replica: Vec<String>) -> Vec<String> {
+    let mut details = vec![hex.state.name().to_owned()];
+    let mut leads = Vec::new();
+    for place in cx.placed.iter().filter(|it| it.stream.leader() == Some(hex.process)) {
+        let bucket = place.stream.config().and_then(|config| BucketKind::from_config(config));
+        leads.push(bucket.map_or_else(|| place.stream.name.to_string(), |it| it.name().to_owned()));
+    }
+    if !leads.is_empty() {
+        details.push(format!("leader of {}", list(&leads)));
+    }
+    if hex.meta_leader {
+        let of = if hex.in_super_cluster { " of the super-cluster" } else { "" };
+        details.push(format!("meta leader{of}"));
+    }
+    // Faults are always spelled out here, even if the server's label has room only for a symbol.
+    details.extend(faults_besides_state(cx.names, cx.faults, hex.process));
+    details.extend(of_replica);
+    details
 }
 
 /// Returns a server with its name and state. Its sign is above it.
@@ -77,6 +101,7 @@ fn hexagon(
         highlighted: cx.hovered.process(process),
         entity,
         process,
+        cluster,
         full_name: world.name(process).into(),
         centre,
         radius,
@@ -91,6 +116,7 @@ fn hexagon(
         meta_leader: meta.is_some_and(|meta| meta.is_leader() && state != ProcState::Down),
         in_super_cluster: world.is_in_super_cluster(cluster),
         mark: None,
+        details: Vec::new(),
         a11y: String::new(),
     }
 }

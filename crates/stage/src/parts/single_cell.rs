@@ -1,16 +1,23 @@
 //! The cell of one sequence: its kind, its colour, and its signs. Its place and its words are decided
 //! elsewhere.
 
+use windtunnel_engine::nats::api::Limit;
+use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{Replica, StreamView};
-use windtunnel_model::{Cell, CellKind, Rect, TextStyle, Tone};
+use windtunnel_model::{Cell, CellFacts, CellKind, Rect, TextStyle, Tone};
 use windtunnel_query::Entity;
-use windtunnel_query::streams::stream_content::{self, is_tombstone, last_seq, unsynced};
-use windtunnel_text::count;
+use windtunnel_query::streams::stream_content::{
+    self, StoredMessage, is_tombstone, last_seq, unsynced,
+};
+use windtunnel_text::escaped;
 
 use super::context::{StageContext, message_entity};
 use super::feed_status;
 use super::sequences::{SequenceContent, Sequences};
 use crate::layout::labels::centred;
+
+/// The most characters of a value among the facts of a cell.
+const MAX_VALUE_CHARS: usize = 48;
 
 /// Returns the cell of a sequence with only its number; none if nothing is there.
 pub(super) fn cell(
@@ -24,26 +31,19 @@ pub(super) fn cell(
         SequenceContent::Stored(message) if is_tombstone(message) => CellKind::Tombstone,
         _ => content.kind()?,
     };
-    let description = match content {
-        SequenceContent::Stored(message) => {
-            &format!("{}, {}", message.subject, count(message.payload.len() as u64, "byte"))
-        }
-        SequenceContent::Removed | SequenceContent::Nothing => "removed",
-        SequenceContent::Missed => "never copied",
-        SequenceContent::InLog(_) | SequenceContent::WithRival(..) => "not stored yet",
-        SequenceContent::Missing => "missing",
-        SequenceContent::Lost => "acknowledged",
-        SequenceContent::Expected { .. } => "not copied yet",
-    };
     let mut cell = plain_cell(cx, sequences.owner, seq, kind, rect);
-    cell.a11y = format!("sequence {seq}, {description}");
+    cell.facts.server = sequences.replica.map(|it| cx.world().short_name(it.server).to_owned());
     cell.harm = sequences.harm_at(seq);
     match content {
         SequenceContent::Stored(it) => {
             let paint = cx.paint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
             cell.tone = paint.tone;
             cell.topic = Some(paint.topic);
+            add_message(it, &mut cell);
+            let mut limits = sequences.stream.limits_of(it).into_iter();
+            cell.facts.lifetime = limits.find(|it| matches!(it, Limit::Age(_) | Limit::Ttl(_)));
         }
+        SequenceContent::Removed => cell.facts.removal = sequences.removal_cause(seq),
         SequenceContent::InLog(Some(it)) | SequenceContent::WithRival(_, Some(it)) => {
             // A mirror's message has the colour that it has in the origin.
             let mirror = cx.feeds_into(sequences.owner).find(|feed| feed.is_mirror());
@@ -67,13 +67,22 @@ pub(super) fn cell(
     };
     if let Some(server) = in_log_of {
         "log".clone_into(&mut cell.label.text);
-        cell.a11y = format!("a message that is only in the log of {}", cx.names.name(server));
+        cell.facts.server = Some(cx.world().short_name(server).to_owned());
         // The stream may have another message under this sequence.
         cell.is_lit = false;
         cell.selected = false;
         cell.entity = Entity::Server(server);
     }
     Some(cell)
+}
+
+/// Adds a stored message to the facts of its cell.
+pub(super) fn add_message(message: &StoredMessage, cell: &mut Cell) {
+    cell.facts.subject = Some(message.subject.clone());
+    let is_key = matches!(SubjectKind::parse(&message.subject), Some(SubjectKind::Key { .. }));
+    if is_key && !is_tombstone(message) {
+        cell.facts.value = Some(escaped(&message.payload, MAX_VALUE_CHARS));
+    }
 }
 
 /// Returns a grey cell with its number.
@@ -100,7 +109,7 @@ pub(super) fn plain_cell(
         differs: false,
         topic: None,
         tone: Tone::Edge,
-        a11y: format!("sequence {seq}"),
+        facts: CellFacts::default(),
     }
 }
 
@@ -119,14 +128,11 @@ pub(super) fn add_signs(
     let mut damaged = replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
     if let Some(replica) = damaged.next() {
         cell.kind = CellKind::Damaged;
-        let server = cx.names.name(replica.server);
-        cell.a11y.push_str(&format!(", which {server} cannot read from its disk"));
+        cell.facts.unreadable_on = Some(cx.world().short_name(replica.server).to_owned());
     } else if cell.kind == CellKind::Live && is_retained() {
         cell.kind = CellKind::Retained;
-        cell.a11y.push_str(", which its origin no longer has");
     } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {
         cell.kind = CellKind::Unflushed;
-        cell.a11y.push_str(", not yet on disk");
     }
 }
 

@@ -75,6 +75,7 @@ pub(super) fn fill<'a>(
         None => cells::draw(cx, sequences, &[], rest, 0.0).move_into(stream_row),
     }
     stream_row.line = Some(words);
+    stream_row.state = states.first().cloned();
     let state = if stream_row.leader.is_some() { states.first() } else { None };
     state.into_iter().chain(&notes).map(|text| format!(", {text}")).collect()
 }

@@ -2,9 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_model::{CellKind, Label, Pill, Point, Rect, Scale, StreamRow, TextStyle, Tone};
+use windtunnel_model::{
+    CellKind, Label, Pill, Point, Rect, Scale, StreamRole, StreamRow, TextStyle, Tone,
+};
 use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::stores::files;
 use windtunnel_query::streams::stream_content;
@@ -184,6 +187,8 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
         entity,
         rect,
         name,
+        role: role(stream),
+        state: None,
         kind: Vec::new(),
         inlet_x: rect.centre().x,
         is_offline: is_offline(stream),
@@ -216,6 +221,17 @@ fn frame(cx: StageContext<'_>, stream: &StreamView<'_>, place: &StreamRowPlace) 
         consumers: Vec::new(),
         drop_hint: drop_hint(cx, stream, rect),
         a11y: String::new(),
+    }
+}
+
+fn role(stream: &StreamView<'_>) -> StreamRole {
+    let Some(config) = stream.config() else { return StreamRole::Plain(Retention::Limits) };
+    match BucketKind::from_config(config) {
+        _ if config.mirror.is_some() => StreamRole::Mirror,
+        Some(BucketKind::Bucket(_)) => StreamRole::Bucket,
+        Some(BucketKind::Store(_)) => StreamRole::Store,
+        None if !config.sources.is_empty() => StreamRole::Aggregate,
+        None => StreamRole::Plain(config.retention),
     }
 }
 

@@ -43,6 +43,7 @@ pub(super) fn add(
     let mut free = gaps_between_arrows(name_end + TEXT_GAP..stream_row.rect.right(), arrow_xs);
     if let Some((texts, tone)) = feed_status::status_texts(cx, stream) {
         stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
+        stream_row.state = texts.first().cloned();
         stream_row.badge = match place.and_then(|it| it.state_line) {
             Some(line) => {
                 let link_x = cx.layout.clusters[stream.cluster].link_start().x;
@@ -186,6 +187,7 @@ fn add_inside(
     };
     let Some((texts, tone)) = feed_status::status_texts(cx, stream).or_else(rule) else { return };
     stream_row.a11y.extend(texts.first().map(|text| format!(", {text}")));
+    stream_row.state = texts.first().cloned();
     let style = TextStyle::Small;
     let line = stream_row.name.moved(Point::new(0.0, LINE_HEIGHT));
     let room = place.rect.x + place.indent - line.at.x;

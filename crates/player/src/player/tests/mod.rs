@@ -54,6 +54,7 @@ mod true_figures;
 mod true_lanes;
 mod true_picture;
 mod true_status_table;
+mod true_tooltips;
 mod undo;
 mod zoom;
 

@@ -79,7 +79,7 @@ impl ViewState {
             let now = marks.filter(|mark| mark.at == cursor.at && !is_before_press);
             let mut sentences: Vec<String> = now.map(|mark| mark.sentence.clone()).collect();
             sentences.extend(is_before_press.then(|| "Before your press.".to_owned()));
-            sentences.extend(explain::in_flight(playback.world(), motion));
+            sentences.extend(self.stage.last().and_then(|stage| explain::in_flight(stage, motion)));
             bar.step = (!sentences.is_empty()).then(|| sentences.join(" "));
         }
     }
@@ -98,6 +98,6 @@ impl ViewState {
         stage: &Stage,
         motion: &Motion,
     ) -> Option<Explanation> {
-        explain::explain(timeline.world(), timeline.facts(), stage, motion, self.asked.as_ref()?)
+        explain::explain(stage, motion, timeline.world().now(), self.asked.as_ref()?)
     }
 }

@@ -88,7 +88,7 @@ pub struct ViewState {
     lesson: Cached<(WorldKey, Option<LessonVersion>), Option<Arc<LessonView>>>,
     programs: Cached<ProgramsKey, Arc<Programs>>,
     in_use: Cached<(WorldKey, Vec<Entity>), Vec<Entity>>,
-    /// The part of a figure's picture that the reader has asked about.
+    /// The part of the picture that the reader has asked about.
     asked: Option<SpotId>,
 }
 
