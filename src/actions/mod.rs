@@ -21,4 +21,5 @@ pub(crate) mod present;
 pub(crate) mod save_svg;
 pub(crate) mod saved_work;
 pub(crate) mod share;
+pub(crate) mod talk_draft;
 pub(crate) mod zip;

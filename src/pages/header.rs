@@ -161,6 +161,7 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
             }}
             {(!is_framed()).then(|| dialog_item("Saved work", panels.saved_work))}
             {dialog_item("Export", panels.export)}
+            {dialog_item("Turn into a talk", panels.talk)}
             <button type="button" class="btn ghost" on:click=save>"Save the stage as SVG"</button>
             {dialog_item("Keys", panels.help)}
             <ThemeButton theme/>

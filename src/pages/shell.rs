@@ -25,6 +25,7 @@ use crate::actions::export::ExportDialog;
 use crate::actions::present;
 use crate::actions::saved_work::SavedWorkDialog;
 use crate::actions::share::ShareDialog;
+use crate::actions::talk_draft::TalkDialog;
 use crate::browser::dom::{focus_first, query};
 use crate::browser::focus;
 use crate::browser::screen::Screen;
@@ -188,6 +189,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             {(!embed).then(|| view! {
                 <HelpDialog open=panels.help characters=characters/>
                 <ExportDialog open=panels.export/>
+                <TalkDialog open=panels.talk/>
                 <ShareDialog open=panels.share/>
                 <LessonsDialog open=panels.lessons/>
                 <SavedWorkDialog open=panels.saved_work/>

@@ -32,6 +32,7 @@ pub(crate) struct Panels {
     pub(crate) help: RwSignal<bool>,
     pub(crate) share: RwSignal<bool>,
     pub(crate) export: RwSignal<bool>,
+    pub(crate) talk: RwSignal<bool>,
     pub(crate) lessons: RwSignal<bool>,
     pub(crate) saved_work: RwSignal<bool>,
     pub(crate) design_test: RwSignal<bool>,

@@ -6,11 +6,12 @@
 //! * `assets`: the streams and consumers, in an order in which they can be created.
 //! * `servers`: the servers with their ports, and `server_config`: the configuration file of each.
 //! * `setup`: the script that creates the assets, on real servers and in the console.
-//! * `playground`: the same design in the format of lessons.
+//! * `front_matter`: a topology in the format of lessons, and `playground`: a design as such a file.
 //!
 //! The test step `export` starts these files on real servers.
 
 mod assets;
+mod front_matter;
 mod names;
 mod playground;
 mod server_config;
@@ -20,6 +21,7 @@ mod setup;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_engine::world::World;
 
+pub use front_matter::{app_definition, starting_world};
 use names::UniqueNames;
 pub use playground::playground;
 pub use servers::{DEFAULT_PORT, client_url};

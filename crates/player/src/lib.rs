@@ -7,7 +7,8 @@
 //! all of it is tested natively.
 //!
 //! The modules, lowest first; each uses only those before it: `player`, `pacing`, `random_use`,
-//! `caption_check`, `trial`, `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`.
+//! `caption_check`, `trial`, `what_if`, `figure_image`, `embed`, `lesson_editor`, `host`, `drawer`, `saved`,
+//! `talk_draft`.
 
 mod caption_check;
 pub mod drawer;
@@ -24,6 +25,7 @@ mod sample_lesson;
 pub mod saved;
 pub mod shared_link;
 pub mod start_page;
+pub mod talk_draft;
 mod trial;
 #[cfg(test)]
 mod view_tests;

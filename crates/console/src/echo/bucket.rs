@@ -78,11 +78,16 @@ pub(super) fn add_object_command(words: &mut LineBuilder, op: &object::Op) -> Op
         Some(Content::Text(text)) if op.act == OpKind::Put => {
             words.flag("--text", text);
         }
-        Some(Content::Generated { size, .. }) if op.act == OpKind::Put => {
+        Some(Content::Generated { size, seed }) if op.act == OpKind::Put => {
             words.flag("--size", &size.to_string());
+            if *seed != 0 {
+                words.flag("--seed", &seed.to_string());
+            }
         }
         _ => {}
     }
+    let chunk_size = op.meta.as_ref().and_then(|meta| meta.max_chunk_size);
+    words.optional_flag("--chunk-size", chunk_size.map(|size| size.to_string()).as_deref());
     if let (OpKind::Link, Some(to)) = (op.act, &op.link) {
         words.arg(&to.bucket);
         if !to.name.is_empty() {

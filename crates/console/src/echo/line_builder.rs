@@ -1,6 +1,8 @@
 //! Builds a command line, word by word, so that no name or payload can become a flag or a shell's syntax.
 
-use windtunnel_engine::client::Draft;
+use windtunnel_engine::client::{API_TIMEOUT, Draft};
+use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::time::go_duration;
 use windtunnel_samples::shell;
 
 /// The placeholder for the number of a message, which the client fills in.
@@ -73,6 +75,14 @@ impl LineBuilder {
         self.template_arg(&message.subject).template_arg(&message.text);
         for (name, value) in &message.headers {
             self.words.extend([" ", &shell::header_flag(name, &template(value))]);
+        }
+        self
+    }
+
+    /// Adds `--timeout`, unless it has its default value.
+    pub(super) fn timeout(&mut self, timeout: Span) -> &mut Self {
+        if timeout != API_TIMEOUT {
+            self.flag("--timeout", &go_duration(timeout.as_nanos()));
         }
         self
     }

@@ -42,8 +42,8 @@ fn call_line(call: &Call) -> Option<String> {
                 words.flag("--timeout", &go_duration(timeout.0));
             }
         }
-        Call::Request { message, replies, .. } => {
-            words.add("request").message(message);
+        Call::Request { message, replies, timeout } => {
+            words.add("request").message(message).timeout(*timeout);
             if *replies != 1 {
                 // The CLI writes "any number of replies" as 0.
                 let replies = if *replies == u32::MAX { 0 } else { *replies };
@@ -59,8 +59,11 @@ fn call_line(call: &Call) -> Option<String> {
             words.add("reply").arg(subject).optional_flag("--queue", queue.as_deref());
             words.optional_arg(body.as_deref()).count(max.unwrap_or(0), 0);
         }
-        Call::Next { stream, consumer, batch, answer, .. } => {
+        Call::Next { stream, consumer, batch, answer, expires, .. } => {
             words.add("consumer").add("next").arg(stream).arg(consumer);
+            if let Some(expires) = expires {
+                words.timeout(*expires);
+            }
             match answer {
                 Some(Answer::Ack) => {}
                 Some(Answer::Nak { .. }) => drop(words.add("--nak")),

@@ -36,21 +36,42 @@ impl DrawOptions {
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let mut options = Self::default();
         for word in text.split_whitespace() {
-            let mut flags = [
-                ("tokens", &mut options.tokens),
-                ("keys", &mut options.keys),
-                ("ids", &mut options.ids),
-                ("lag", &mut options.lag),
-                ("servers", &mut options.servers),
-                ("replicas", &mut options.replicas),
-                ("status", &mut options.status),
-                ("api", &mut options.api),
-            ];
+            let mut flags = options.flags();
             match flags.iter_mut().find(|(name, _)| *name == word) {
                 Some((_, flag)) => **flag = true,
                 None => return Err(unknown("the word", word, flags.map(|(name, _)| name))),
             }
         }
         Ok(options)
+    }
+
+    /// Returns the lines `draw:` and `look:` of a file with these options, as far as it needs them.
+    pub fn front_matter(&self) -> String {
+        let mut options = self.clone();
+        let set_flags = options.flags().into_iter().filter(|(_, flag)| **flag);
+        let words: Vec<&str> = set_flags.map(|(word, _)| word).collect();
+        let mut text = String::new();
+        if !words.is_empty() {
+            text += &format!("draw: {}\n", words.join(" "));
+        }
+        let looks = self.looks.lines();
+        if !looks.is_empty() {
+            text += &format!("look:\n  {}\n", looks.join("\n  "));
+        }
+        text
+    }
+
+    /// Returns each word with its flag.
+    const fn flags(&mut self) -> [(&'static str, &mut bool); 8] {
+        [
+            ("tokens", &mut self.tokens),
+            ("keys", &mut self.keys),
+            ("ids", &mut self.ids),
+            ("lag", &mut self.lag),
+            ("servers", &mut self.servers),
+            ("replicas", &mut self.replicas),
+            ("status", &mut self.status),
+            ("api", &mut self.api),
+        ]
     }
 }

@@ -8,6 +8,13 @@ use crate::format::motif::{Colour, Motif};
 
 /// The most lines below `look:`. They are searched for every message that is drawn.
 const MAX_RULES: usize = 40;
+/// The words with which a line begins.
+const KINDS: [(&str, LookOf); 4] = [
+    ("app", LookOf::App),
+    ("subject", LookOf::Subject),
+    ("key", LookOf::Key),
+    ("object", LookOf::Object),
+];
 
 /// The kind of thing that a line is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,13 +55,7 @@ impl Looks {
         let Some((kind, pattern)) = target.split_once(' ') else {
             return Err(format!("write the kind of thing and its name, as in app {target}: shop"));
         };
-        let kinds = [
-            ("app", LookOf::App),
-            ("subject", LookOf::Subject),
-            ("key", LookOf::Key),
-            ("object", LookOf::Object),
-        ];
-        let of = find_named("the word", kind, kinds)?;
+        let of = find_named("the word", kind, KINDS)?;
         let look = parse_look(words)?;
         if look == Look::default() {
             return Err("write an icon or a colour after the colon, such as mug blue".to_owned());
@@ -73,6 +74,17 @@ impl Looks {
             _ => self.0.push(Rule { of, pattern: pattern.trim().to_owned(), look }),
         }
         Ok(())
+    }
+
+    /// Returns the lines as a file has them.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let line = |Rule { of, pattern, look }: &Rule| {
+            let (kind, _) = KINDS.iter().find(|(_, kind)| kind == of)?;
+            let words = [look.motif.map(<&str>::from), look.colour.map(<&str>::from)];
+            let words: Vec<&str> = words.into_iter().flatten().collect();
+            Some(format!("{kind} {pattern}: {}", words.join(" ")))
+        };
+        self.0.iter().filter_map(line).collect()
     }
 
     /// Returns the look in the first line that matches a name.

@@ -22,7 +22,7 @@ use crate::format::status_table::StatusTable;
 use crate::format::what_if::PreparedWhatIf;
 
 /// The default time for which a lesson waits for the engine.
-pub(crate) const DEFAULT_TIMEOUT: Span = Span::secs(60);
+pub const DEFAULT_TIMEOUT: Span = Span::secs(60);
 
 /// A lesson's file, parsed: its world, and the steps that are played in it.
 #[derive(Debug, Clone, PartialEq)]

@@ -108,6 +108,9 @@ pub struct Budget {
 }
 
 impl Budget {
+    /// The most events in all steps of a third-party lesson.
+    pub const MAX_LESSON_EVENTS: u64 = Allowance::LESSON.work.events;
+
     /// Returns the budget for a lesson of this repository.
     pub(crate) fn generous() -> Self {
         Self { is_strict: false, ..Self::strict(GENEROUS) }

@@ -15,6 +15,8 @@ mod pack;
 pub mod place;
 mod replay;
 
+pub use outcome::digest as outcome_digest;
+
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 

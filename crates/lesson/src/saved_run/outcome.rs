@@ -12,7 +12,7 @@ const MAX_MESSAGES: u64 = 1_000;
 const MAX_PAYLOAD_BYTES: usize = 256;
 
 /// Returns the digest of the outcome that a world shows.
-pub(super) fn digest(world: &World) -> u64 {
+pub fn digest(world: &World) -> u64 {
     let mut parts = Vec::new();
     for stream in world.streams() {
         let Some(replica) = stream.best() else { continue };

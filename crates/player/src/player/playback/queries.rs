@@ -111,6 +111,12 @@ impl Playback {
         windtunnel_diagnosis::silent_failure(entry, self.timeline.world(), self.timeline.facts())
     }
 
+    /// Returns the entries of the lesson's console and of the user's, on the current branch.
+    pub(crate) fn console_entries(&self) -> impl Iterator<Item = &ConsoleEntry> {
+        let of_lesson = self.playthrough().into_iter().flat_map(|play| play.session().entries());
+        of_lesson.chain(self.timeline.console().entries())
+    }
+
     /// Returns the console's lines and their output at this moment: those of the lesson and of the
     /// learner, in the order of typing.
     pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {
