@@ -4,6 +4,7 @@
 use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
+use windtunnel_player::what_if::WhatIf;
 
 use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
@@ -34,17 +35,25 @@ pub(crate) fn set_presenting(player: PlayerHandle, is_presenting: bool) {
     }
 }
 
-/// Closes a menu or the panels that a speaker has opened. Ends the mode only if none is open.
-pub(crate) fn escape(player: PlayerHandle) {
+/// Closes what the speaker has opened last: a menu, else the panels, else a comparison. Returns false if
+/// nothing is open.
+pub(crate) fn close_topmost(player: PlayerHandle) -> bool {
     if popover::close() {
-        return;
+        return true;
     }
-    if player.drawer_tab.get_untracked().is_none() && player.selection().is_none() {
-        return set_presenting(player, false);
+    let has_what_if = player
+        .what_if
+        .with_untracked(|it| it.pair.is_some() || it.slide.is_some() || it.progress.is_some());
+    if player.drawer_tab.get_untracked().is_some() || player.selection().is_some() {
+        player.drawer_tab.set(None);
+        player.select(None);
+    } else if has_what_if {
+        player.command_what_if(WhatIf::end);
+    } else {
+        return false;
     }
-    player.drawer_tab.set(None);
-    player.select(None);
     focus::move_to_stage();
+    true
 }
 
 /// Requests full screen, once per presentation. Returns whether this call did so. Browsers grant it only
@@ -69,7 +78,9 @@ pub(crate) fn PresentButton() -> impl IntoView {
     let _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
         if document().fullscreen_element().is_none() && player.presenting.get_untracked() {
             player.asked_for_fullscreen.set(false);
-            escape(player);
+            if !close_topmost(player) {
+                set_presenting(player, false);
+            }
         }
     });
     view! {

@@ -217,6 +217,9 @@ impl Shortcuts {
         }
         let is_presented = player.presenting.get_untracked();
         match action {
+            // A remote control has no Escape, and nothing may move on behind a menu.
+            KeyAction::Command(PlayerCommand::NextPart | PlayerCommand::PreviousPart)
+                if is_presented && popover::close() => {}
             KeyAction::Command(PlayerCommand::NextPart) if is_presented => {
                 overlays.menu.set(None);
                 presentation::press(player, loader, Direction::Next);
@@ -255,8 +258,12 @@ impl Shortcuts {
             KeyAction::Menu(class) => popover::toggle(class),
             KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
             KeyAction::Escape if popover::close() => {}
-            // A presentation that its host has asked for remains one.
-            KeyAction::Escape if is_presented && !is_hosted_presentation => present::escape(player),
+            KeyAction::Escape if is_presented => {
+                // A presentation that its host has asked for remains one.
+                if !present::close_topmost(player) && !is_hosted_presentation {
+                    present::set_presenting(player, false);
+                }
+            }
             KeyAction::Escape if player.selection().is_some() => {
                 if query::<web_sys::Element>(".inspector:focus-within").is_some() {
                     focus_stage();
