@@ -44,7 +44,7 @@ use crate::state::opener::Opener;
 use crate::state::overlays::{Overlays, focus_stage};
 use crate::state::panels::Panels;
 use crate::state::progress::ProgressStore;
-use crate::what_if::{DesignTestDialog, PreparedSlide};
+use crate::what_if::{ComparisonSlide, DesignTestDialog, ask_for_action};
 use crate::widgets::definition::focus_next_word;
 use crate::widgets::popover;
 
@@ -182,7 +182,7 @@ fn Page(options: UrlOptions, theme: RwSignal<Theme>, panels: Panels) -> impl Int
             <a class="skip" href="#stage" inert=is_covered on:click=skip>"Skip to the stage"</a>
             <Header embed theme attr:inert=is_covered/>
             <Workspace author attr:inert=is_covered/>
-            <PreparedSlide/>
+            <ComparisonSlide can_share=!embed/>
             // It would be silent inside an inert element.
             <LiveRegion/>
             {is_framed().then(|| view! { <BlockedDialog/> })}
@@ -276,7 +276,7 @@ impl Shortcuts {
     }
 }
 
-/// Performs the action of a key while a prepared what-if covers the page.
+/// Performs the action of a key while the slide of a what-if covers the page.
 fn perform_on_slide(player: PlayerHandle, action: KeyAction) -> bool {
     match action {
         KeyAction::Command(PlayerCommand::NextPart | PlayerCommand::StepForward) => {
@@ -286,6 +286,9 @@ fn perform_on_slide(player: PlayerHandle, action: KeyAction) -> bool {
             player.move_presentation(Direction::Previous);
         }
         KeyAction::Escape => _ = player.command_what_if(WhatIf::end),
+        KeyAction::Menu("fault-list") if player.what_if.read_untracked().pair.is_some() => {
+            ask_for_action(player);
+        }
         KeyAction::SwitchRun => {
             player.command_what_if(WhatIf::end);
             request_animation_frame(|| popover::toggle("what-if"));

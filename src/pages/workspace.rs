@@ -17,7 +17,6 @@ use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
 use crate::state::viewport;
-use crate::what_if::Scoreboard;
 use crate::widgets::definition::DefinitionPopup;
 
 /// The width of the drawer in a playground, in percent of the window's.
@@ -79,7 +78,6 @@ pub(super) fn Workspace(
             <div class="work__caption">
                 <Show when=move || player.presenting.get()><PresentationSlide lesson/></Show>
                 <Caption/>
-                <Scoreboard/>
             </div>
             <div class="work__bar"><PlaybackBar timeline=timeline/></div>
             <Drawer diagram column_has_tabs/>

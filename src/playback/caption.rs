@@ -7,7 +7,6 @@ use windtunnel_model::{Caption as CaptionModel, CaptionSpan, Following};
 use windtunnel_panels::lesson_panel::TermMarker;
 use windtunnel_player::PlayerCommand;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::what_if::{ComparedAt, PairModel};
 use windtunnel_shapes::html;
 
 use crate::actions::entity_link::entity_link;
@@ -26,13 +25,7 @@ pub(crate) fn Caption() -> impl IntoView {
     let story = Memo::new(move |_| player.model.read().caption.clone());
     let details = Memo::new(move |_| player.model.read().details.clone().unwrap_or_default());
     let has_details = Memo::new(move |_| details.with(|details| !details.spans.is_empty()));
-    let pending_note = Memo::new(move |_| {
-        // It would ask for Play, while two runs are shown side by side.
-        if player.shows_outcomes() {
-            return None;
-        }
-        player.model.read().playback.outlook.clone()
-    });
+    let pending_note = Memo::new(move |_| player.model.read().playback.outlook.clone());
     // The button is offered while following, and after a publish unless *Skip ahead* is shown. For any other
     // message, the inspector's journey has it.
     let offers_follow = Memo::new(move |_| {
@@ -47,16 +40,14 @@ pub(crate) fn Caption() -> impl IntoView {
         }
         model.lesson.as_deref().map(placeholder_text)
     });
-    // At the end of a run that is compared, the scoreboard matters more than the last event.
-    let has_scoreboard = Memo::new(move |_| player.finished_comparison().is_some());
     show_console_during_presentation(player);
     view! {
-        <div class="caption" data-testid="caption" hidden=has_scoreboard>
+        <div class="caption" data-testid="caption">
             <div class="caption__lines">
                 {move || placeholder.get().map(|text| view! {
                     <p class="quiet">{named_phrase(player, text)}</p>
                 })}
-                <p class="caption__text">{damaged_run(player)}{sentence(player, story)}</p>
+                <p class="caption__text">{sentence(player, story)}</p>
                 <Show when=move || has_details.get()>
                     <p class="caption__more" data-testid="details">{sentence(player, details)}</p>
                 </Show>
@@ -72,20 +63,6 @@ pub(crate) fn Caption() -> impl IntoView {
         </div>
     }
     .into_any()
-}
-
-/// Names the run that the caption is about, while two are shown just after the damage of one.
-fn damaged_run(player: PlayerHandle) -> impl IntoView {
-    let is_changed = Memo::new(move |_| {
-        let what_if = player.what_if.read();
-        let pair = what_if.pair.as_ref()?;
-        (pair.shows_both == Some(ComparedAt::Damage)).then_some(pair.shows_changed)
-    });
-    replaced(move || {
-        let is_changed = is_changed.get()?;
-        let title = PairModel::TITLES[usize::from(is_changed)];
-        Some(view! { <b class="damaged-run" class:is-changed=is_changed>{title}": "</b> })
-    })
 }
 
 /// *Skip ahead*, while there is something to skip.

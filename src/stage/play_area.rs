@@ -11,7 +11,6 @@ use crate::actions::faults::CutHint;
 use crate::actions::saved_work::SaveNotices;
 use crate::state::handle::PlayerHandle;
 use crate::state::opener::progress_view;
-use crate::what_if::Outcomes;
 use crate::widgets::icon::{Icon, IconView};
 use crate::widgets::translation::phrase;
 
@@ -35,9 +34,7 @@ pub(crate) fn PlayArea(
     let dismiss = move || player.dispatch(PlayerCommand::DismissNotice);
     view! {
         <div class="stage" id="stage" role="group" aria-label="Stage" tabindex="-1" node_ref=stage>
-            <Show when=move || player.shows_outcomes() fallback=|| view! { <Stage/> }>
-                <Outcomes/>
-            </Show>
+            <Stage/>
             <CutHint/>
             <ContextMenu/>
             <div class="notices" role="alert" data-testid="notice">

@@ -29,9 +29,8 @@ pub(crate) enum AnnouncementPart {
     StatusTable,
     Console,
     Diagnosis,
-    /// The question or the answer of a prepared what-if.
+    /// The question or the answer of a what-if.
     WhatIf,
-    Scoreboard,
     /// The text that follows what has happened on the stage.
     Lesson,
     /// A hint, or the result of an attempt.

@@ -101,7 +101,8 @@ struct Version {
     run: SessionFingerprint,
     code_edits: u64,
     console_changes: u64,
-    is_compared: bool,
+    /// The length of the compared run on the stage, which changes when an action is added to both runs.
+    compared_end: Option<u64>,
 }
 
 impl Version {
@@ -275,7 +276,7 @@ impl Autosave {
         if let Some(omission) = omission {
             return Err(omission);
         }
-        if self.version().is_compared && work.comparison.is_none() {
+        if self.version().compared_end.is_some() && work.comparison.is_none() {
             return Err(SaveError::WhatIf);
         }
         if is_framed() && self.is_worth_keeping() && !self.player.presenting.get_untracked() {
@@ -381,7 +382,7 @@ impl Autosave {
             run: self.player.with_own_player(|own| own.playback().revision()),
             code_edits: self.drafts.edits.get_untracked(),
             console_changes: self.player.with_own_player(Player::console_changes),
-            is_compared: self.player.what_if.read_untracked().pair.is_some(),
+            compared_end: self.player.what_if.read_untracked().pair.as_ref().map(|pair| pair.end),
         }
     }
 }

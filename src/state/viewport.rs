@@ -75,7 +75,6 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
         if last_hints.get_value() != Some(hints) {
             last_hints.set_value(Some(hints));
             player.dispatch(PlayerCommand::SetHints(hints));
-            player.draw_outcomes();
         }
     };
     Effect::new(move |_| {

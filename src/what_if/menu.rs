@@ -88,7 +88,7 @@ fn changes(rows: Vec<MenuRow>, done: Trigger) -> AnyView {
                 aria-label="Search the changes"
                 on:input=move |event| search.set(event_target_value(&event))
             />
-            <p class="quiet">"Repeat the original run with one thing changed. To see what a new action does, just do it."</p>
+            <p class="quiet">"Repeat the original run with one thing changed. To add a fault to both runs, choose And then… afterwards."</p>
         </div>
         {rows.into_iter().enumerate().map(row).collect_view()}
         <p class="quiet" role="status">
@@ -169,6 +169,9 @@ fn Row(row: MenuRow, done: Trigger) -> impl IntoView {
                 {move || target.get().into_iter().flat_map(|it| it.choices).map(button).collect_view()}
                 {field}
             </div>
+            {move || target.get().and_then(|it| it.refusal).map(|why| view! {
+                <p class="what-if__refusal quiet">{named_phrase(player, why)}</p>
+            })}
             {move || error.get().map(|why| view! {
                 <p class="what-if__error" role="alert">{phrase(why)}</p>
             })}

@@ -1,11 +1,10 @@
 //! Says which of two runs is on the stage, switches between them, and leads back to the user's own session.
 
 use leptos::prelude::*;
-use windtunnel_player::what_if::{ComparedAt, PairModel, WhatIf};
+use windtunnel_player::what_if::WhatIf;
 
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;
-use crate::browser::focus;
 use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
@@ -15,20 +14,13 @@ use crate::widgets::translation::phrase;
 #[component]
 pub(crate) fn RunSwitch() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let has_slide = Memo::new(move |_| player.what_if.read().slide.is_some());
     let pair = Memo::new(move |_| player.what_if.read().pair.clone());
     let names = Memo::new(move |_| pair.get().map(|pair| pair.names));
     announce_shown_run(player);
-    Effect::new(move || {
-        // The menu has closed, and its button would only start another comparison.
-        if names.read().is_some() && focus::is_focused(".what-if > summary") {
-            request_animation_frame(|| focus_first(".run-switch [aria-pressed=true]"));
-        }
-    });
     let button = move |name: String, is_changed: bool| {
-        let is_shown = move || {
-            !player.shows_outcomes()
-                && pair.read().as_ref().is_some_and(|pair| pair.shows_changed == is_changed)
-        };
+        let is_shown =
+            move || pair.read().as_ref().is_some_and(|pair| pair.shows_changed == is_changed);
         let show = move |_| {
             _ = player.command_what_if(|what_if, stage| what_if.show_one(stage, is_changed))
         };
@@ -44,9 +36,6 @@ pub(crate) fn RunSwitch() -> impl IntoView {
             </button>
         }
     };
-    let is_prepared = move || pair.read().as_ref().is_some_and(|pair| pair.last_step.is_some());
-    let has_damage = move || pair.read().as_ref().is_some_and(|pair| pair.has_damage);
-    let shows = move |moment| (player.compared_at() == Some(moment)).to_string();
     let runs = move || {
         let [original, changed] = names.get()?;
         Some(view! {
@@ -54,28 +43,9 @@ pub(crate) fn RunSwitch() -> impl IntoView {
                 <button
                     type="button"
                     class="btn"
-                    hidden=move || !is_prepared()
                     on:click=move |_| _ = player.command_what_if(WhatIf::show_answer)
                 >
                     "answer"
-                </button>
-                <button
-                    type="button"
-                    class="btn"
-                    hidden=move || !has_damage()
-                    aria-pressed=move || shows(ComparedAt::Damage)
-                    on:click=move |_| _ = player.command_what_if(WhatIf::show_damage)
-                >
-                    "damage"
-                </button>
-                <button
-                    type="button"
-                    class="btn"
-                    hidden=move || player.outcomes.read().is_none() && !has_damage()
-                    aria-pressed=move || shows(ComparedAt::End)
-                    on:click=move |_| _ = player.command_what_if(WhatIf::show_both)
-                >
-                    {move || phrase(if has_damage() { "numbers" } else { "both" })}
                 </button>
                 {button(original, false)}
                 {button(changed, true)}
@@ -109,7 +79,7 @@ pub(crate) fn RunSwitch() -> impl IntoView {
     };
     let end = move |_| _ = player.command_what_if(WhatIf::end);
     view! {
-        <div class="run-switch">
+        <div class="run-switch" hidden=has_slide>
             {runs}
             {watched_run}
             <button type="button" class="btn ghost" on:click=end>
@@ -130,8 +100,6 @@ fn announce_shown_run(player: PlayerHandle) {
         let Some(pair) = &what_if.pair else {
             return what_if.watched.as_ref().map(|label| format!("Test: {label}"));
         };
-        let index = usize::from(pair.shows_changed);
-        let run = format!("{}: {}", PairModel::TITLES[index], pair.settings[index]);
-        (!player.shows_outcomes() || pair.shows_both == Some(ComparedAt::Damage)).then_some(run)
+        Some(pair.headings()[usize::from(pair.shows_changed)].clone())
     });
 }

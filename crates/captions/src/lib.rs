@@ -42,6 +42,7 @@ pub use idle::{beginning, failed_press};
 pub use input::describe_call;
 pub use input_summary::describe_input;
 pub use input_summary::input_sentence;
+pub use story::nouns::noun;
 pub use story::topic::{MIN_NEWS_WEIGHT, MIN_NOTABLE_WEIGHT, MIN_SHOWN_WEIGHT, StoryRole, Topic};
 pub use story::{Story, StoryKind, harmed_stream, story};
 

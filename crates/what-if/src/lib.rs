@@ -7,6 +7,8 @@
 //!    its servers had at that moment (`roles`). That needs only the run, so it works from any share link.
 //! 2. A [`Repeat`] replays the script in a world with a [`Change`]. Without one, it gives the same digest.
 //!
+//! A [`Sequel`] appends to the original run what the user has done in either run, so that both get it.
+//!
 //! This crate knows only the engine. It draws no conclusion from the two runs.
 
 mod busy_worker;
@@ -17,16 +19,18 @@ mod roles;
 mod run;
 mod runner;
 mod script;
+mod sequel;
 mod trigger;
 
 pub use changes::{
     CHANGES, Change, ChangeKind, ChangeLine, ChangeOffer, ConfigTarget, Configured, Offers, Survey,
-    Value, kinds,
+    Value, is_lookup, kinds,
 };
 pub use remark::{Remark, RemarkKind};
 pub use repeat::{OtherLeader, Repeat, Repeated};
 pub use run::{RecordedRun, TooLarge};
-pub use script::Script;
+pub use script::{Script, failed_requests};
+pub use sequel::Sequel;
 
 #[cfg(test)]
 mod tests;

@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{
 };
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, StreamKey};
-use windtunnel_engine::world::{Input, StreamView, TopologyError, World};
+use windtunnel_engine::world::{Fault, Input, StreamView, TopologyError, World};
 
 use super::changes::Configured;
 use super::roles::Roles;
@@ -94,6 +94,18 @@ impl Script {
         let idle = self.world.now().since(last_step_at);
         self.duration = self.duration + idle;
         self.ending.gap = self.ending.gap + idle;
+    }
+
+    /// Returns its inputs from an index on, for a reader: a fault of one server names the server's role.
+    pub fn inputs_by_role(&self, first: usize) -> impl Iterator<Item = Input> {
+        self.run.inputs.iter().zip(&self.actions).skip(first).map(|(logged, action)| {
+            match (&logged.input, action.roles.describe_victim()) {
+                (Input::Fault(fault), Some(role)) if fault.at.len() == 1 => {
+                    Input::Fault(Fault { at: vec![role], ..fault.clone() })
+                }
+                (input, _) => input.clone(),
+            }
+        })
     }
 
     /// Analyses a run like [`Self::analyse`], but without yielding.
@@ -297,6 +309,22 @@ pub(crate) fn check_applies(world: &World, input: &Input) -> Result<(), String> 
         _ => true,
     };
     if has_effect { Ok(()) } else { Err("there is nothing to heal".to_owned()) }
+}
+
+/// Returns the app and the start time of each request of the user that has failed. Publishes are left out,
+/// because the results count those.
+pub fn failed_requests(world: &World) -> Vec<(ProcId, Time)> {
+    let mut failed = Vec::new();
+    for (app, _, client) in world.clients() {
+        for (_, op) in client.ops().filter(|(_, op)| !op.own && op.part_of.is_none()) {
+            if !matches!(*op.call, Call::JsPublish { .. })
+                && op.outcome.as_deref().and_then(CallFailure::from_outcome).is_some()
+            {
+                failed.push((app, op.started));
+            }
+        }
+    }
+    failed
 }
 
 /// Returns the calls that failed while a new world was set up.

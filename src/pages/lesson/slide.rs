@@ -45,10 +45,7 @@ impl Content {
 #[component]
 pub(in crate::pages) fn PresentationSlide(lesson: CurrentLesson) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let slide = Memo::new(move |_| {
-        let has_scoreboard = player.finished_comparison().is_some();
-        player.model.read().slide.filter(|_| !has_scoreboard)
-    });
+    let slide = Memo::new(move |_| player.model.read().slide);
     let content = Memo::new(move |_| Content::new(&*lesson.get()?, slide.get()?));
     player.announcer.watch(AnnouncementPart::Lesson, move || match content.get()? {
         Content::Item(item) => Some(item_text(&item)),

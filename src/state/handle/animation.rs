@@ -90,6 +90,10 @@ impl PlayerHandle {
             is_active = state.player.is_active();
             state.looping = is_active;
         });
+        // A press in a compared run can end in any frame.
+        if self.what_if.try_with_untracked(|it| it.pair.is_some()) == Some(true) {
+            self.refresh_what_if();
+        }
         self.command_workers();
         if updates_console || !is_active {
             self.console_version.update(|count| *count += 1);

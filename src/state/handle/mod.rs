@@ -19,7 +19,7 @@ use windtunnel_menus::table::MenuAction;
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::SharedRun;
-use windtunnel_player::what_if::{Still, WhatIf, WhatIfModel};
+use windtunnel_player::what_if::{WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_query::Entity;
 use windtunnel_query::outages::availability::StatusTableView;
@@ -57,8 +57,6 @@ pub(crate) struct PlayerHandle {
     pub(crate) what_if: RwSignal<WhatIfModel>,
     /// True while the story of a presentation, which a what-if would repeat, is not known to its end.
     pub(crate) is_preparing_presentation: RwSignal<bool>,
-    /// The pictures of the two compared outcomes, if they fit side by side.
-    pub(crate) outcomes: RwSignal<Option<[Arc<Still>; 2]>>,
     /// The number of changes of the console's output.
     pub(crate) console_version: RwSignal<u64>,
     pub(crate) reduced_motion: RwSignal<bool>,
@@ -103,7 +101,6 @@ impl PlayerHandle {
             opener,
             what_if: RwSignal::default(),
             is_preparing_presentation: RwSignal::new(false),
-            outcomes: RwSignal::default(),
             console_version: RwSignal::new(0),
             reduced_motion: RwSignal::new(reduced_motion),
             presenting: RwSignal::new(was_presenting().unwrap_or(options.present)),
@@ -211,10 +208,7 @@ impl PlayerHandle {
         }
         let is_comparing = self.what_if.read_untracked().has_other_run();
         let has_step = self.state.with_value(|state| state.player.has_presentation_step(direction));
-        // A remote control has no other key to end a finished comparison.
-        if direction == Direction::Next && untrack(|| self.finished_comparison()).is_some() {
-            self.command_what_if(WhatIf::end);
-        } else if has_step || is_comparing {
+        if has_step || is_comparing {
             self.dispatch(PlayerCommand::Presentation(direction));
         } else {
             return false;

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_panels::results::Runs;
-use windtunnel_player::what_if::{ComparedAt, PairModel, WhatIf};
+use windtunnel_player::what_if::{PairModel, WhatIf};
 
 use super::{PlayerHandle, PlayerState};
 
@@ -36,18 +36,6 @@ impl PlayerHandle {
         let pair = self.what_if.read_untracked().pair.clone();
         self.state
             .with_value(|state| (state.player.world().digest(), state.player.world().now(), pair))
-    }
-
-    /// Returns the comparison, if the stage is paused at the end of one of its runs.
-    pub(crate) fn finished_comparison(self) -> Option<PairModel> {
-        let what_if = self.what_if.read();
-        if what_if.slide.is_some() {
-            return None;
-        }
-        let pair = what_if.pair.as_ref()?;
-        let playback = &self.model.read().playback;
-        let is_at_end = !playback.playing && playback.position >= pair.end;
-        (is_at_end && pair.shows_both != Some(ComparedAt::Damage)).then(|| pair.clone())
     }
 
     /// Puts one of the two runs that are compared on the stage.

@@ -1,11 +1,9 @@
 //! The page's side of *What if…*: it passes commands on, and does the work in slices.
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_player::what_if::{ComparedAt, OnStage, Still, WhatIf, WhatIfMenu};
+use windtunnel_player::what_if::{OnStage, Still, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
 use crate::state::slices::{work_briefly, yield_to_browser};
@@ -18,18 +16,12 @@ impl PlayerHandle {
     ) -> Option<T> {
         let result = self.with_stage(command);
         self.refresh();
-        let (opens_run, is_testing) =
-            self.what_if.with_untracked(|it| (it.progress.is_some(), it.test.progress.is_some()));
-        if opens_run {
-            // The two outcomes, or the watched run, need the room.
+        if self.what_if.with_untracked(|it| it.progress.is_some()) {
+            // The run that comes on the stage needs the room.
             self.drawer_tab.set(None);
         }
-        if opens_run || is_testing {
-            let was_working =
-                self.state.try_update_value(|state| std::mem::replace(&mut state.working, true));
-            if was_working == Some(false) {
-                spawn_local(self.work());
-            }
+        if self.what_if.with_untracked(|it| it.test.progress.is_some()) {
+            self.start_work();
         }
         result
     }
@@ -39,7 +31,7 @@ impl PlayerHandle {
         self.state.with_value(|state| state.what_if.menu(&state.player))
     }
 
-    /// Returns the pictures of the answer of a prepared what-if, each for a room of this size in pixels.
+    /// Returns the pictures of both runs of a comparison, each for a room of this size in pixels.
     pub(crate) fn answer_pictures(self, width: f64, height: f64) -> Option<[Still; 2]> {
         self.state.with_value(|state| state.what_if.answer_pictures(&state.player, width, height))
     }
@@ -49,36 +41,26 @@ impl PlayerHandle {
         self.state.with_value(|state| state.what_if.link(&state.player))
     }
 
-    /// Ends the what-if if the user has acted, and publishes its state.
+    /// Lets the what-if react to what the user has done, and publishes its state.
     pub(super) fn refresh_what_if(self) {
         let model = self.with_stage(|what_if, stage| {
-            what_if.end_if_user_acted(stage);
+            what_if.follow_user(stage);
             what_if.model()
         });
         if let Some(model) = model.filter(|new| self.what_if.with_untracked(|old| old != new)) {
-            let has_new_pair = self.what_if.with_untracked(|old| old.pair != model.pair);
             self.what_if.set(model);
-            if has_new_pair {
-                self.draw_outcomes();
-            }
+        }
+        if self.what_if.with_untracked(|it| it.progress.is_some()) {
+            self.start_work();
         }
     }
 
-    /// Draws the two compared outcomes for the current size of the stage.
-    pub(crate) fn draw_outcomes(self) {
-        let pictures = self.state.with_value(|state| state.what_if.outcomes(&state.player));
-        self.outcomes.set(pictures.map(|pictures| pictures.map(Arc::new)));
-    }
-
-    /// Returns whether the two outcomes have the place of the stage.
-    pub(crate) fn shows_outcomes(self) -> bool {
-        self.outcomes.read().is_some()
-            && self.what_if.read().pair.as_ref().is_some_and(|pair| pair.shows_both.is_some())
-    }
-
-    /// Returns the moment at which both runs of a comparison are shown, whether or not both fit.
-    pub(crate) fn compared_at(self) -> Option<ComparedAt> {
-        self.what_if.read().pair.as_ref()?.shows_both
+    fn start_work(self) {
+        let was_working =
+            self.state.try_update_value(|state| std::mem::replace(&mut state.working, true));
+        if was_working == Some(false) {
+            spawn_local(self.work());
+        }
     }
 
     async fn work(self) {

@@ -43,7 +43,6 @@ impl Page {
         self.call("asking a what-if", |what_if, stage| what_if.ask(stage, index));
         self.call("asking for the answer", WhatIf::show_answer);
         self.compare(max_slices);
-        bounded("the two pictures", || self.what_if.answer_pictures(&self.player, 600.0, 400.0));
         self.what_if.model().slide?.answer
     }
 
@@ -73,7 +72,7 @@ impl Page {
         let model = bounded("the comparison", || self.what_if.model());
         let bytes = format!("{model:?}").len();
         assert!(bytes <= MAX_MODEL_BYTES, "the comparison has {bytes} bytes");
-        bounded("the two outcomes", || self.what_if.outcomes(&self.player));
+        bounded("the two pictures", || self.what_if.answer_pictures(&self.player, 600.0, 400.0));
         model.pair.is_some()
     }
 

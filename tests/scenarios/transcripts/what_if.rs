@@ -1,9 +1,9 @@
-//! The scoreboards of *What if…*, for a transcript.
+//! The answers and scoreboards of *What if…*, for a transcript.
 
 use windtunnel_model::lesson::WordsView;
 use windtunnel_player::Player;
 use windtunnel_player::what_if::{
-    ComparedAt, MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu,
+    MarkTone, MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu,
 };
 
 use super::writer::{Writer, stage_lines};
@@ -34,8 +34,6 @@ pub(super) fn write_scoreboards(writer: &mut Writer, has_leading: bool) {
         for choice in target.choices {
             what_if.choose(&mut stage, choice.change);
             while what_if.work(&mut stage) {}
-            let opening = describe_damage(&what_if, &mut stage);
-            what_if.show_both(&mut stage);
             finish_seek(stage.player);
             let pair = what_if.model().pair.unwrap();
             assert_eq!(
@@ -43,7 +41,7 @@ pub(super) fn write_scoreboards(writer: &mut Writer, has_leading: bool) {
                 pair.end,
                 "the stage shows what was compared"
             );
-            lines.extend(describe(pair).into_iter().chain(opening));
+            lines.extend(describe_answer(&what_if).into_iter().chain(describe(pair)));
             what_if.end(&mut stage);
         }
     }
@@ -67,13 +65,12 @@ pub(super) fn write_scoreboard(writer: &mut Writer, question: &str) {
     let mut stage = OnStage { player: &mut writer.player, reduced_motion: true };
     what_if.choose_typed(&mut stage, kind, &target.id, value).unwrap();
     while what_if.work(&mut stage) {}
-    let opening = describe_damage(&what_if, &mut stage);
-    what_if.show_both(&mut stage);
+    let answer = describe_answer(&what_if);
     finish_seek(stage.player);
     let pair = what_if.model().pair.unwrap();
     what_if.end(&mut stage);
     let note = pair.note;
-    for (place, words) in describe(pair).into_iter().chain(opening) {
+    for (place, words) in answer.into_iter().chain(describe(pair)) {
         writer.write(place, words);
     }
     if !note.is_empty() {
@@ -87,20 +84,27 @@ fn finish_seek(player: &mut Player) {
     }
 }
 
-/// Returns the caption with which a comparison has opened, if that is at the damage of one run.
-fn describe_damage(what_if: &WhatIf, stage: &mut OnStage<'_>) -> Option<Line> {
-    finish_seek(stage.player);
-    let pair = what_if.model().pair?;
-    if pair.shows_both != Some(ComparedAt::Damage) {
-        return None;
+fn plain(words: &[WordsView]) -> String {
+    words.iter().map(|it| it.text.as_str()).collect()
+}
+
+/// Returns the lines of the slide of a what-if that no talk has prepared. A bad value has a `!`.
+fn describe_answer(what_if: &WhatIf) -> Vec<Line> {
+    let slide = what_if.model().slide.unwrap();
+    let answer = slide.answer.unwrap();
+    let mut lines =
+        vec![("question", plain(&slide.question)), ("answer", plain(&answer.text.unwrap()))];
+    lines.extend(answer.details.into_iter().map(|detail| ("", detail)));
+    if let Some(marks) = answer.marks {
+        let [original, changed] = marks
+            .map(|it| format!("{}{}", it.text, if it.tone == MarkTone::Bad { "!" } else { "" }));
+        lines.push(("marks", format!("{}: {original} | {changed}", answer.moment)));
     }
-    let run = PairModel::TITLES[usize::from(pair.shows_changed)];
-    Some(("damage", format!("{run}: {}", stage.player.view_model().caption.text())))
+    lines
 }
 
 /// Returns the lines of a prepared what-if: its slide, the words of both pictures, and its scoreboard.
 fn describe_prepared(what_if: &mut WhatIf, stage: &mut OnStage<'_>, index: usize) -> Vec<Line> {
-    let plain = |words: &[WordsView]| words.iter().map(|it| it.text.as_str()).collect::<String>();
     what_if.ask(stage, index);
     while what_if.work(stage) {}
     what_if.show_answer(stage);
@@ -136,12 +140,8 @@ fn describe(pair: PairModel) -> Vec<Line> {
     lines.extend(pair.warnings.into_iter().map(|sentence| ("warning", sentence)));
     for row in &pair.scoreboard.rows {
         let [original, changed] = row.cells.each_ref().map(cell);
-        let place = if row.is_folded_in_presentation { "folded" } else { "" };
         let label = with_subject(row.label, &row.subject);
-        lines.push((place, format!("{label}: {original} | {changed}")));
-    }
-    if pair.is_same {
-        lines.push(("", PairModel::NO_DIFFERENCE.to_owned()));
+        lines.push(("", format!("{label}: {original} | {changed}")));
     }
     lines.extend(pair.remarks.into_iter().map(|remark| ("", remark)));
     lines

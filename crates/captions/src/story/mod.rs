@@ -23,7 +23,7 @@ mod in_flight;
 mod key_change;
 mod links;
 mod lost;
-mod nouns;
+pub(crate) mod nouns;
 mod program;
 mod reconfigured;
 mod remote_copy;

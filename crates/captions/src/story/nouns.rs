@@ -31,7 +31,7 @@ impl Noun {
 }
 
 /// Returns the word for a message with this subject: "order", "change", "chunk".
-pub(super) fn noun(subject: &str) -> &'static str {
+pub fn noun(subject: &str) -> &'static str {
     match Noun::from_subject(subject) {
         Noun::Order => "order",
         Noun::Task => "task",

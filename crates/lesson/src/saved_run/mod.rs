@@ -107,10 +107,14 @@ pub struct LinkedWhatIf {
     /// The change.
     #[serde(rename = "c")]
     pub change: Change,
+    /// The index of the first action that was added to both runs during the comparison, if any was. Replies
+    /// of programs are not counted.
+    #[serde(rename = "n", skip_serializing_if = "Option::is_none")]
+    pub sequel: Option<usize>,
     /// True if the changed run is on the stage.
     #[serde(rename = "b")]
     pub shows_changed: bool,
-    /// The moment that is shown, in the run on the stage; none for both outcomes side by side.
+    /// The moment that is shown, in the run on the stage; none for the slide with both runs.
     #[serde(rename = "p")]
     pub shown: Option<RecordedMoment>,
     /// The digests of the outcomes of both settled runs; none before they have been computed.
@@ -119,9 +123,9 @@ pub struct LinkedWhatIf {
 }
 
 impl LinkedWhatIf {
-    /// Creates the what-if that shows both outcomes side by side.
+    /// Creates the what-if that shows the slide with both runs.
     pub const fn new(change: Change) -> Self {
-        Self { change, shows_changed: true, shown: None, outcomes: None }
+        Self { change, sequel: None, shows_changed: true, shown: None, outcomes: None }
     }
 
     /// Adds the digests of the outcomes, given the settled worlds of the original and of the changed run.

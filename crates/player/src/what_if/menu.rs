@@ -66,6 +66,8 @@ pub struct ChangeableThing {
     pub label: String,
     /// The preset values that the menu offers.
     pub choices: Vec<MenuChoice>,
+    /// The reason why another preset value is not offered.
+    pub refusal: Option<String>,
 }
 
 /// A preset value in the menu.
@@ -128,5 +130,6 @@ fn target(kind: &ChangeKind, survey: &Survey<'_>, offer: ChangeOffer) -> Changea
         label: kind.format(value),
         change: kind.change(&offer.target, value.clone()),
     };
-    ChangeableThing { choices: offer.ready.iter().map(choice).collect(), id: offer.target, label }
+    let choices = offer.ready.iter().map(choice).collect();
+    ChangeableThing { choices, id: offer.target, label, refusal: offer.refusal }
 }

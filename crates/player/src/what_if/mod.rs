@@ -1,26 +1,27 @@
 //! What if…: a run beside the same run with one change.
 //!
-//! When both runs have settled, a [`Scoreboard`] shows their numbers. A what-if that a talk has `prepared`
-//! shows its author's answer first. Any other shows first the `damage` that only one run suffers.
+//! When both runs have settled, a `slide` shows a question, both runs and the `answer`. That is the author's
+//! if a talk has prepared the what-if, and otherwise the most important difference on the [`Scoreboard`].
 //!
 //! The page has one player, the one on the stage. [`WhatIf`] holds the others: the second run of the pair,
-//! and the user's own session while that is neither of the two, as in a lesson. It exchanges them with the
-//! one on the stage, and knows nothing of how they play.
+//! and the user's own session. It exchanges them with the one on the stage, and knows nothing of how they
+//! play. The user's `acting` in either run is added to both.
 //!
 //! The `design_test` asks many what-ifs about faults at once, and its runs reach the stage in the same way.
 
-mod damage;
+mod acting;
+mod answer;
 mod design_test;
 mod leads;
 mod menu;
 mod model;
 mod pair;
 mod preparation;
-mod prepared;
 mod remarks;
 mod scoreboard;
 mod settled;
 mod side_by_side;
+mod slide;
 mod source;
 mod watching;
 
@@ -30,27 +31,21 @@ use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_panels::lesson_panel::unlinked_words;
 use windtunnel_what_if::{CHANGES, Change};
 
-use super::player::command::{Direction, PlayerCommand};
+use super::player::command::PlayerCommand;
 use super::player::{Player, VERSION_NOTICE};
-use damage::Damage;
 use design_test::{DesignTest, Watch};
 use pair::{Pair, Session};
 use preparation::{Comparison, Preparation};
-use prepared::{Asked, Phase};
+use slide::{Asked, Phase};
 use source::RunSource;
 
 pub use design_test::{Stop, StopEnding, StopGroup, TestReport, TestRow};
 pub use menu::{ChangeableThing, MenuChoice, MenuRow, WhatIfMenu};
-pub use model::{AnswerModel, ComparedAt, PairModel, PreparedSlide, WhatIfModel, WorkProgress};
+pub use model::{AnswerModel, PairModel, SlideModel, WhatIfModel, WorkProgress};
 pub use pair::OnStage;
-pub use scoreboard::{NewDamage, ScoreCell, ScoreRow, Scoreboard};
+pub use scoreboard::{Mark, MarkTone, NewDamage, ScoreCell, ScoreRow, Scoreboard};
 pub use side_by_side::Still;
 
-/// The notice when an action ends a comparison.
-const COMPARISON_ENDED: &str = "You did something new, so the comparison has ended.";
-/// The same notice, if a lesson waits for the user's return.
-const NOT_SAVED: &str = "You did something new, so the comparison has ended. Nothing you do in this run \
-    is saved. To continue your own work, press Back to the original.";
 /// The reason why a run cannot be repeated while it has unapproved code from a link or a saved session.
 const NOT_APPROVED: &str =
     "It contains a program that you have not run on this page. Press Run first.";
@@ -61,6 +56,7 @@ pub struct WhatIf {
     preparation: Option<Preparation>,
     pair: Option<Pair>,
     asked: Option<Asked>,
+    phase: Phase,
     /// The user's own session, while another one has taken its place.
     own_session: Option<Session>,
     /// True if the user's own session was playing when they chose a change. `end` then resumes it.
@@ -118,8 +114,8 @@ impl WhatIf {
     /// Stops the work.
     pub fn stop(&mut self) {
         self.opening = None;
-        if self.preparation.take().is_some() {
-            self.asked = None;
+        if self.preparation.take().is_some() && self.pair.is_none() {
+            self.close_slide();
         }
     }
 
@@ -131,11 +127,16 @@ impl WhatIf {
         match preparation.run_slice(stage.player.workers_mut()) {
             None => self.preparation = Some(preparation),
             Some(Ok(comparison)) => match &mut self.asked {
-                Some(asked) if asked.phase == Phase::Question => asked.waiting = Some(comparison),
+                Some(asked) if self.phase == Phase::Question && self.pair.is_none() => {
+                    asked.waiting = Some(comparison);
+                }
                 _ => self.show_pair(stage, comparison),
             },
+            Some(Err(why)) if self.pair.as_ref().is_some_and(|it| it.actions_being_added > 0) => {
+                self.leave_pair(stage, &why);
+            }
             Some(Err(why)) => {
-                self.asked = None;
+                self.close_slide();
                 show_cannot_repeat(stage, &why);
             }
         }
@@ -153,20 +154,23 @@ impl WhatIf {
     /// at its own end. Otherwise it is shown at the same virtual time.
     pub fn switch(&mut self, stage: &mut OnStage<'_>) {
         let Some(pair) = &mut self.pair else { return };
+        // The answer is being renewed for an action that only the run on the stage has.
+        if pair.actions_being_added > 0 {
+            return;
+        }
         let world = stage.player.world();
         let is_at_end = world.position() >= pair.model.end;
         let seek =
             if is_at_end { PlayerCommand::Last } else { PlayerCommand::SeekTime(world.now()) };
-        pair.model.shows_both = None;
+        self.phase = Phase::Run;
         pair.switch(stage);
         stage.player.dispatch(seek);
     }
 
     /// Gives the whole stage to the changed run, or to the original.
     pub fn show_one(&mut self, stage: &mut OnStage<'_>, is_changed: bool) {
-        self.leave_slide();
-        let Some(pair) = &mut self.pair else { return };
-        pair.model.shows_both = None;
+        let Some(pair) = &self.pair else { return };
+        self.phase = Phase::Run;
         if pair.model.shows_changed != is_changed {
             self.switch(stage);
         }
@@ -177,43 +181,6 @@ impl WhatIf {
         self.show_one(stage, is_changed);
         stage.player.dispatch(PlayerCommand::First);
         stage.player.dispatch(PlayerCommand::Play);
-    }
-
-    /// Shows both runs just after the damage that only one of them suffers, if there is any.
-    pub fn show_damage(&mut self, stage: &mut OnStage<'_>) {
-        let Some(pair) = &mut self.pair else { return };
-        let Some(Damage { is_in_changed, position, .. }) = pair.damage else { return };
-        if pair.model.shows_changed != is_in_changed {
-            pair.switch(stage);
-        }
-        pair.model.shows_both = Some(ComparedAt::Damage);
-        stage.player.dispatch(PlayerCommand::SeekPosition(position));
-    }
-
-    /// Moves between the damage and the end with a key of the remote control. Returns false if the key leads
-    /// elsewhere.
-    fn move_comparison(&mut self, stage: &mut OnStage<'_>, direction: Direction) -> bool {
-        let Some(Pair { model, .. }) = &self.pair else { return false };
-        match (model.shows_both, direction) {
-            (Some(ComparedAt::Damage), Direction::Next) => self.show_both(stage),
-            (Some(ComparedAt::End), Direction::Previous) if model.has_damage => {
-                self.show_damage(stage)
-            }
-            _ => return false,
-        }
-        true
-    }
-
-    /// Shows both outcomes side by side.
-    pub fn show_both(&mut self, stage: &mut OnStage<'_>) {
-        self.leave_slide();
-        self.rest_at_end(stage);
-    }
-
-    fn rest_at_end(&mut self, stage: &mut OnStage<'_>) {
-        let Some(pair) = &mut self.pair else { return };
-        pair.model.shows_both = Some(ComparedAt::End);
-        stage.player.dispatch(PlayerCommand::SeekPosition(pair.model.end));
     }
 
     /// Ends the comparison, and puts the user's own session on the stage.
@@ -230,38 +197,6 @@ impl WhatIf {
             stage.player.dispatch(PlayerCommand::Resume);
         }
         *self = Self { test: self.test.take(), ..Self::default() };
-    }
-
-    /// Ends the comparison if the user has acted. They continue in the run on the stage, and their own
-    /// session is kept.
-    pub fn end_if_user_acted(&mut self, stage: &mut OnStage<'_>) {
-        self.release_workers(stage);
-        self.note_action_in_watched_run(stage);
-        let player = &*stage.player;
-        if let Some(pair) = &mut self.pair
-            && !player.runner().is_working()
-            && pair.compared_position() != Some(player.world().position())
-        {
-            // The user has begun to move through the run on the stage.
-            pair.model.shows_both = None;
-        }
-        let prepared = self.preparation.as_ref().map(|it| &it.source);
-        let Some(source) = self.pair.as_ref().map(Pair::shown).or(prepared) else { return };
-        if player.playback().playthrough().is_some() || source.is_played_by(player) {
-            return;
-        }
-        self.preparation = None;
-        self.asked = None;
-        if let Some(pair) = self.pair.take() {
-            for input in pair.inputs_to_resume(stage.player) {
-                stage.player.dispatch(PlayerCommand::ApplyInput(input));
-            }
-            if pair.model.shows_changed {
-                self.own_session.get_or_insert(pair.hidden);
-            }
-            let notice = if self.is_stage_unsaved() { NOT_SAVED } else { COMPARISON_ENDED };
-            stage.player.dispatch(PlayerCommand::ShowNotice(notice.to_owned()));
-        }
     }
 }
 
@@ -290,16 +225,6 @@ impl WhatIf {
         menu::build(&source, world)
     }
 
-    /// Returns the pictures of the original and of the changed run, if both fit on the stage.
-    pub fn outcomes(&self, player: &Player) -> Option<[Still; 2]> {
-        let pair = self.pair.as_ref()?;
-        let worlds = match (&pair.damage, pair.model.shows_both) {
-            (Some(damage), Some(ComparedAt::Damage)) => damage.worlds.each_ref(),
-            _ => pair.settled_worlds(),
-        };
-        side_by_side::pictures(worlds, player.view())
-    }
-
     /// Returns the data that the page shows for the what-if.
     pub fn model(&self) -> WhatIfModel {
         let opening = self.opening.as_ref().map(|(watch, _)| WorkProgress {
@@ -325,7 +250,9 @@ impl WhatIf {
 
     /// Returns a link to the pair, if there is one. `player` is the one on the stage.
     pub fn link(&self, player: &Player) -> Option<SavedRun> {
-        let of_pair = self.pair.as_ref().map(|pair| pair.link(RecordedMoment::now(player.world())));
+        let shown =
+            if self.phase == Phase::Run { Some(RecordedMoment::now(player.world())) } else { None };
+        let of_pair = self.pair.as_ref().map(|pair| pair.link(shown));
         of_pair.or_else(|| self.preparation.as_ref().map(Preparation::link))
     }
 
@@ -338,9 +265,7 @@ impl WhatIf {
                 || self.watched.is_some()
                 || own.player.playback().playthrough().is_some()
         });
-        let original =
-            self.pair.as_ref().filter(|pair| pair.model.shows_changed).map(|pair| &pair.hidden);
-        own.or(original).map(|parked| &parked.player)
+        own.map(|parked| &parked.player)
     }
 
     /// Returns whether the user has acted in a run that is not the one to save.
@@ -379,7 +304,9 @@ impl WhatIf {
         change: Change,
     ) {
         stage.player.dispatch(PlayerCommand::DismissNotice);
-        self.start(stage, source, LinkedWhatIf::new(change));
+        let mut wanted = LinkedWhatIf::new(change);
+        wanted.sequel = self.pair.as_ref().and_then(|pair| pair.sequel);
+        self.start(stage, source, wanted);
     }
 
     fn start(
@@ -394,14 +321,13 @@ impl WhatIf {
             Ok(source) if source.is_approved(stage.player.workers_mut()) => {
                 let meter = stage.player.world().meter().clone();
                 let prepared = self.asked.as_ref().map(|asked| asked.question.clone());
-                self.preparation =
-                    Some(Preparation::new(source, wanted, self.own_run(stage), prepared, meter));
+                self.preparation = Some(Preparation::new(source, wanted, prepared, meter));
             }
             Ok(_) => show_cannot_repeat(stage, NOT_APPROVED),
             Err(why) => show_cannot_repeat(stage, &why),
         }
         if self.preparation.is_none() {
-            self.asked = None;
+            self.close_slide();
         }
     }
 
@@ -411,28 +337,15 @@ impl WhatIf {
         }
     }
 
-    /// Returns the run of the player that is on the stage, or will be when the pair is dropped. If that run
-    /// includes the settled original, `Preparation` needs no new session for the original. Returns `None` if
-    /// the player has a lesson, is still working, or has no run that can be repeated.
-    fn own_run(&self, stage: &OnStage<'_>) -> Option<RunSource> {
-        let player = match self.pair.as_ref().filter(|pair| pair.model.shows_changed) {
-            Some(pair) => &pair.hidden.player,
-            None => &*stage.player,
-        };
-        // A player at work may yet discard the end of its run.
-        if player.playback().playthrough().is_some() || player.runner().is_working() {
-            return None;
-        }
-        RunSource::from_player(player).ok()
-    }
-
     fn show_pair(&mut self, stage: &mut OnStage<'_>, comparison: Comparison) {
-        let Comparison { mut pair, original, wanted } = comparison;
-        self.end_pair(stage);
-        if let Some(mut other) = original {
-            other.exchange(stage);
-            self.own_session.get_or_insert(other);
+        let Comparison { mut pair, mut original, wanted } = comparison;
+        // An author's answer is not about runs to which the user has added something.
+        if pair.sequel.is_some() {
+            self.asked = None;
         }
+        self.end_pair(stage);
+        original.exchange(stage);
+        self.own_session.get_or_insert(original);
         if wanted.shows_changed {
             pair.switch(stage);
         } else {
@@ -441,9 +354,7 @@ impl WhatIf {
         }
         let is_reproduced = wanted.is_reproduced_by(pair.settled_worlds());
         self.pair = Some(pair);
-        if wanted.shown.is_none() {
-            self.show_damage(stage);
-        }
+        self.phase = if wanted.shown.is_none() { Phase::Answer } else { Phase::Run };
         if !is_reproduced {
             stage.player.dispatch(PlayerCommand::ShowNotice(VERSION_NOTICE.to_owned()));
         }

@@ -6,15 +6,15 @@ use windtunnel_engine::kernel::{Meter, RecordedMoment};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
 use windtunnel_text::short;
-use windtunnel_what_if::{Change, RecordedRun, Repeated, Script};
+use windtunnel_what_if::{Change, RecordedRun, Repeated, Script, kinds};
 
-use super::damage::Damage;
+use super::answer::Answer;
 use super::menu::MAX_LABEL_CHARS;
-use super::model::{ComparedAt, PairModel};
-use super::prepared::Moment;
+use super::model::PairModel;
 use super::remarks;
-use super::scoreboard::Scoreboard;
+use super::scoreboard::{Scoreboard, Verdict};
 use super::settled::SettledRun;
+use super::slide::Question;
 use super::source::RunSource;
 use crate::player::command::PlayerCommand;
 use crate::player::{self, Player, ReplayStatus};
@@ -64,16 +64,25 @@ impl Session {
 pub(super) struct Pair {
     /// The original run, which other changes are applied to.
     pub(super) original: RunSource,
-    change: Change,
+    /// The world at its end, before it settles.
+    pub(super) original_end: World,
+    pub(super) change: Change,
+    /// The index of the first action that the user has added to both runs, if there is one.
+    pub(super) sequel: Option<usize>,
+    /// The number of the user's further actions for which the answer is being renewed.
+    pub(super) actions_being_added: usize,
+    /// The worlds in which the original and the changed run begin.
+    pub(super) starts: [World; 2],
     /// The original and the changed run, as the stage plays them.
     pub(super) runs: [SettledRun; 2],
     /// The session of the run that is not on the stage.
     pub(super) hidden: Session,
     pub(super) model: PairModel,
-    /// The moment that a prepared what-if shows.
-    pub(super) moment: Option<Moment>,
-    /// The moment at which any other comparison opens.
-    pub(super) damage: Option<Damage>,
+    /// The change as a question.
+    pub(super) question: String,
+    /// The sentence for the actions from `sequel` on.
+    pub(super) sequel_sentence: Option<String>,
+    pub(super) answer: Answer,
     /// The position that the link of the comparison shows, if it shows one run.
     pub(super) opens_at: Option<u64>,
 }
@@ -85,6 +94,7 @@ impl Pair {
     pub(super) async fn new(
         original: RunSource,
         wanted: &LinkedWhatIf,
+        prepared: Option<&Question>,
         script: &Script,
         repeated: &Repeated,
         meter: &Meter,
@@ -97,7 +107,8 @@ impl Pair {
         let sides = runs.each_ref();
         let change = wanted.change.clone();
         let shown = usize::from(wanted.shows_changed);
-        let start = [&script.start, &repeated.start][shown];
+        let starts = [script.start.clone(), repeated.start.clone()];
+        let start = &starts[shown];
         let opens_at = match wanted.shown {
             Some(moment) => {
                 Some(position_of(moment, &runs[shown].source.with_replies, start, meter).await)
@@ -106,23 +117,44 @@ impl Pair {
         };
         let position = if wanted.shows_changed { opens_at } else { None };
         let hidden = Session::open(&runs[1].source, position.unwrap_or(u64::MAX), meter).await?;
-        let scoreboard = Scoreboard::new(sides);
         let model = PairModel {
             names: ["original".to_owned(), change.label()],
             settings: settings(&change, &original.run),
             line: change.line(&original.run).map(|line| line.to_string()),
-            last_step: None,
-            shows_both: wanted.shown.is_none().then_some(ComparedAt::End),
-            has_damage: false,
+            last_step: prepared.map(|it| {
+                format!("Both runs leave the talk {}, and then settle.", it.what_if.moment)
+            }),
             shows_changed: false,
             end: runs[0].source.run.end,
             warnings: remarks::warnings(&original.run, repeated, &hidden.player),
-            is_same: !scoreboard.has_difference() && !remarks::has_failure(&repeated.remarks),
-            scoreboard,
+            scoreboard: Scoreboard::new(sides),
             remarks: remarks::all(&change, &original.run, repeated, sides),
             note: change.row().map_or("", |kind| kind.note),
         };
-        Ok(Self { original, change, runs, hidden, model, moment: None, damage: None, opens_at })
+        let answer = if let Some(Question { what_if, .. }) = prepared {
+            Box::pin(Answer::prepared(what_if, script, repeated, &model, meter)).await
+        } else {
+            let mut verdict = Verdict::new(sides, &model.scoreboard, remarks::refusal(repeated));
+            let warnings = model.warnings.iter().filter(|it| **it != verdict.sentence);
+            verdict.details.extend(warnings.cloned());
+            verdict.details.extend(remarks::skipped_sequel(repeated, wanted.sequel));
+            Box::pin(Answer::from_verdict(verdict, &change, sides, &starts, &model, meter)).await
+        };
+        Ok(Self {
+            question: short(&change.question(&original.run), MAX_LABEL_CHARS),
+            sequel_sentence: wanted.sequel.and_then(|first| remarks::sequel(script, first)),
+            original,
+            original_end: script.world.clone(),
+            change,
+            sequel: wanted.sequel,
+            actions_being_added: 0,
+            starts,
+            runs,
+            hidden,
+            model,
+            answer,
+            opens_at,
+        })
     }
 
     /// Returns the settled worlds of the original and of the changed run.
@@ -133,14 +165,6 @@ impl Pair {
     /// Returns the run on the stage.
     pub(super) fn shown(&self) -> &RunSource {
         &self.runs[usize::from(self.model.shows_changed)].source
-    }
-
-    /// Returns the position of the run on the stage while both are shown; none while they are not.
-    pub(super) fn compared_position(&self) -> Option<u64> {
-        match self.model.shows_both? {
-            ComparedAt::Damage => Some(self.damage.as_ref()?.position),
-            ComparedAt::End => Some(self.model.end),
-        }
     }
 
     /// Returns the inputs that restart the publishers stopped for settling.
@@ -166,14 +190,13 @@ impl Pair {
         self.model.end = self.shown().run.end;
     }
 
-    /// Returns a link to both runs, and to a moment of the one on the stage.
-    pub(super) fn link(&self, moment: RecordedMoment) -> SavedRun {
+    /// Returns a link to both runs, and to a moment of the one on the stage or else to the slide.
+    pub(super) fn link(&self, shown: Option<RecordedMoment>) -> SavedRun {
         let mut what_if =
             LinkedWhatIf::new(self.change.clone()).with_outcomes(self.settled_worlds());
         what_if.shows_changed = self.model.shows_changed;
-        if self.model.shows_both.is_none() {
-            what_if.shown = Some(moment);
-        }
+        what_if.shown = shown;
+        what_if.sequel = self.sequel;
         let mut link = self.original.link();
         link.what_if = Some(what_if);
         link
@@ -197,19 +220,19 @@ async fn position_of(
     run.replay(start, at, u64::MAX, meter).await.position()
 }
 
-/// Returns the thing that is changed, with its value in the original and in the changed run.
+/// Returns the setting that is changed, with its value in the original and in the changed run.
 fn settings(change: &Change, run: &RecordedRun) -> [String; 2] {
     let Some(kind) = change.row() else { return Default::default() };
-    let subject = change.subject(run);
-    let after = kind.format(&change.value);
     let offer = kind.offers(run).into_iter().find(|offer| offer.target == change.target);
     let before: Vec<String> =
         offer.iter().flat_map(|it| &it.values).map(|value| kind.format(value)).collect();
     let before = short(&before.join(", then "), MAX_LABEL_CHARS);
     if before.is_empty() || kind.changes_action() {
-        return [subject, change.label()];
+        return Default::default();
     }
-    let name =
-        if kind.api_name().is_some() { kind.name.to_owned() } else { format!("{}:", kind.title) };
-    [before, after].map(|value| format!("{name} {value} ({subject})"))
+    let values = [before, kind.format(&change.value)];
+    if kind.name == kinds::REPLICAS.name {
+        return values.map(|value| format!("{}: {}", kind.title, value.replace('R', "")));
+    }
+    values.map(|value| format!("{}: {value}", kind.title))
 }

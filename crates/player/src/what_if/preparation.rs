@@ -7,23 +7,25 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::task::Poll;
 
-use windtunnel_engine::kernel::{Job, Meter};
-use windtunnel_engine::world::Workers;
+use windtunnel_engine::kernel::{Job, LoggedInput, Meter, Span};
+use windtunnel_engine::world::{Input, Workers};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
-use windtunnel_what_if::{RecordedRun, Repeat, Repeated, Script};
+use windtunnel_what_if::{RecordedRun, Repeat, Repeated, Script, Sequel};
 
-use super::damage::Damage;
 use super::model::WorkProgress;
 use super::pair::{Pair, Session};
-use super::prepared::{Moment, Question};
+use super::slide::Question;
 use super::source::RunSource;
+
+/// The time between the moment at which both runs have settled, and an action that is added to them.
+const PAUSE_BEFORE_SEQUEL: Span = Span::secs(1);
 
 /// Two runs that are ready to be shown.
 #[derive(Debug)]
 pub(super) struct Comparison {
     pub(super) pair: Pair,
-    /// A session for the original, unless the user has one already.
-    pub(super) original: Option<Session>,
+    /// The session of the original run.
+    pub(super) original: Session,
     pub(super) wanted: LinkedWhatIf,
 }
 
@@ -48,12 +50,10 @@ struct Shared {
 }
 
 impl Preparation {
-    /// Begins to repeat `source` with a change. `own` is the run that the user's player already has. If `own`
-    /// includes the settled original, no new session is opened for the original.
+    /// Begins to repeat `source` with a change.
     pub(super) fn new(
         source: RunSource,
         wanted: LinkedWhatIf,
-        own: Option<RunSource>,
         prepared: Option<Question>,
         meter: Meter,
     ) -> Self {
@@ -64,36 +64,35 @@ impl Preparation {
             shared: Rc::clone(&shared),
             job: Job::new(meter, async move |meter| {
                 let source = source.in_this_engine(meter).await?;
-                let report = |percent| shared.percent.set(percent / 3);
-                let script =
-                    Script::analyse(RecordedRun::clone(&source.with_replies), meter, report).await;
-                let mut script = script.map_err(|why| why.to_string())?;
-                if let Some(question) = &prepared {
-                    script.idle_until(question.end);
-                }
-                let script = Arc::new(script);
-                let mut repeat =
-                    Repeat::start(Arc::clone(&script), Some(&wanted.change), meter).await?;
-                let repeated = poll_fn(|_| shared.poll_repeat(&mut repeat)).await?;
-                drop(repeat);
-                let mut pair =
-                    Box::pin(Pair::new(source, &wanted, &script, &repeated, meter)).await?;
-                if let Some(Question { what_if: prepared, .. }) = &prepared {
-                    pair.moment = Some(Moment::new(prepared, &script, &repeated, meter).await);
-                    pair.model.last_step = Some(format!(
-                        "Both runs leave the talk {}, and then settle.",
-                        prepared.moment
-                    ));
-                } else {
-                    let starts = [&script.start, &repeated.start];
-                    pair.damage = Box::pin(Damage::find(pair.runs.each_ref(), starts, meter)).await;
-                    pair.model.has_damage = pair.damage.is_some();
-                }
-                if own.is_some_and(|own| own.includes(pair.shown())) {
-                    return Ok(Comparison { pair, original: None, wanted });
-                }
-                let original = Box::pin(Session::open(pair.shown(), u64::MAX, meter)).await?;
-                Ok(Comparison { pair, original: Some(original), wanted })
+                Box::pin(shared.compare(source, wanted, prepared, meter)).await
+            }),
+        }
+    }
+
+    /// Begins to compare the runs of a pair again, with actions that the user has taken in the one on the
+    /// stage.
+    pub(super) fn with_sequel(pair: &Pair, actions: Vec<LoggedInput<Input>>, meter: Meter) -> Self {
+        let mut wanted = LinkedWhatIf::new(pair.change.clone());
+        wanted.sequel = pair.sequel.or(Some(pair.original.run.inputs.len()));
+        let is_in_changed = pair.model.shows_changed;
+        let (shown, start) =
+            (pair.shown().clone(), pair.starts[usize::from(is_in_changed)].clone());
+        let (original, end) = (pair.original.clone(), pair.original_end.clone());
+        let [original_end, changed_end] = pair.settled_worlds().map(|world| world.now());
+        let begin = original_end.max(changed_end) + PAUSE_BEFORE_SEQUEL;
+        let shared = Rc::new(Shared::default());
+        Self {
+            source: original.clone(),
+            wanted: wanted.clone(),
+            shared: Rc::clone(&shared),
+            job: Job::new(meter, async move |meter| {
+                let (at, position) = actions.first().map_or((begin, 0), |it| (it.at, it.position));
+                let world = shown.with_replies.replay(&start, at, position, meter).await;
+                let sequel = Sequel { world, actions, is_in_changed };
+                let (run, end) =
+                    Box::pin(sequel.append_to(&original.with_replies, &end, begin, meter)).await?;
+                Box::pin(shared.compare(RunSource::new(run).ending_at(end), wanted, None, meter))
+                    .await
             }),
         }
     }
@@ -127,6 +126,30 @@ impl Preparation {
 }
 
 impl Shared {
+    async fn compare(
+        &self,
+        source: RunSource,
+        wanted: LinkedWhatIf,
+        prepared: Option<Question>,
+        meter: &Meter,
+    ) -> Result<Comparison, String> {
+        let report = |percent| self.percent.set(percent / 3);
+        let script = Script::analyse(RecordedRun::clone(&source.with_replies), meter, report).await;
+        let mut script = script.map_err(|why| why.to_string())?;
+        if let Some(question) = &prepared {
+            script.idle_until(question.end);
+        }
+        let script = Arc::new(script);
+        let mut repeat = Repeat::start(Arc::clone(&script), Some(&wanted.change), meter).await?;
+        let repeated = poll_fn(|_| self.poll_repeat(&mut repeat)).await?;
+        drop(repeat);
+        let pair =
+            Box::pin(Pair::new(source, &wanted, prepared.as_ref(), &script, &repeated, meter))
+                .await?;
+        let original = Box::pin(Session::open(pair.shown(), u64::MAX, meter)).await?;
+        Ok(Comparison { pair, original, wanted })
+    }
+
     /// Continues a repeat until the slice is used up, or a worker has to reply.
     fn poll_repeat(&self, repeat: &mut Repeat) -> Poll<Result<Repeated, String>> {
         repeat.check_memory()?;

@@ -3,11 +3,13 @@
 
 use windtunnel_captions::describe_input;
 use windtunnel_engine::world::Input;
-use windtunnel_text::list;
+use windtunnel_text::{list, short};
 use windtunnel_what_if::{
-    CHANGES, Change, Configured, OtherLeader, RecordedRun, Remark, RemarkKind, Repeated,
+    CHANGES, Change, Configured, OtherLeader, RecordedRun, Remark, RemarkKind, Repeated, Script,
+    is_lookup,
 };
 
+use super::menu::MAX_LABEL_CHARS;
 use super::settled::SettledRun;
 use crate::player::{Player, describe_library_change};
 
@@ -21,25 +23,15 @@ pub(super) fn warnings(
     repeated: &Repeated,
     changed: &Player,
 ) -> Vec<String> {
-    let mut sentences = Vec::new();
-    match first_failure(&repeated.remarks) {
-        Some(Remark { kind: RemarkKind::Refused { configured, why }, .. }) => {
-            let what = match configured {
-                Configured::Stream(name) => format!("the configuration of {name}"),
-                Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
-                Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
-            };
-            sentences.push(format!("The server rejects {what}: “{why}”."));
-        }
-        Some(remark @ Remark { kind: RemarkKind::Failed(error), .. }) => {
-            let action = action_words(original, remark).unwrap_or_else(|| "the setup".to_owned());
-            let reason = failure_reason(original, repeated, remark, changed);
-            sentences.push(match reason {
-                Some(reason) => format!("In the changed run, {action} fails. {reason}"),
-                None => format!("In the changed run, {action} fails: {error}."),
-            });
-        }
-        _ => {}
+    let mut sentences = Vec::from_iter(refusal(repeated));
+    if let Some(remark @ Remark { kind: RemarkKind::Failed(error), .. }) =
+        first_failure(&repeated.remarks)
+    {
+        let action = action_words(original, remark).unwrap_or_else(|| "the setup".to_owned());
+        sentences.push(match failure_reason(original, repeated, remark, changed) {
+            Some(reason) => format!("In the changed run, {action} fails. {reason}"),
+            None => format!("In the changed run, {action} fails: {error}."),
+        });
     }
     let missed = repeated.remarks.iter().find_map(|remark| match &remark.kind {
         RemarkKind::MissesReplicas { server, stream } => Some(format!(
@@ -50,6 +42,41 @@ pub(super) fn warnings(
     });
     sentences.extend(missed);
     sentences
+}
+
+/// Returns the sentence for a configuration that the server refuses only in the changed run.
+pub(super) fn refusal(repeated: &Repeated) -> Option<String> {
+    let RemarkKind::Refused { configured, why } = &first_failure(&repeated.remarks)?.kind else {
+        return None;
+    };
+    let what = match configured {
+        Configured::Stream(name) => format!("the configuration of {name}"),
+        Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
+        Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
+    };
+    Some(format!("The server rejects {what}: “{why}”."))
+}
+
+/// Returns the sentence for the actions that the user has added to both runs, from the index `first` on.
+pub(super) fn sequel(script: &Script, first: usize) -> Option<String> {
+    let actions = script.inputs_by_role(first).filter(|input| !is_lookup(input));
+    let clauses: Vec<String> =
+        actions.take(MAX_ACTION_REMARKS).map(|input| describe_input(&input)).collect();
+    if clauses.is_empty() {
+        return None;
+    }
+    Some(format!("And then, in both runs, {}.", short(&clauses.join(", then "), MAX_LABEL_CHARS)))
+}
+
+/// Returns the sentence for the first of those actions that the changed run has to leave out.
+pub(super) fn skipped_sequel(repeated: &Repeated, first: Option<usize>) -> Option<String> {
+    let first = first?;
+    repeated.remarks.iter().find_map(|remark| match &remark.kind {
+        RemarkKind::Skipped(why) if remark.action >= Some(first) => {
+            Some(format!("The changed run has to leave out an added action: {why}."))
+        }
+        _ => None,
+    })
 }
 
 /// If the server refused a configuration, returns that remark, because the refusal explains all later
@@ -75,11 +102,6 @@ fn failure_reason(
 fn action_words(original: &RecordedRun, remark: &Remark) -> Option<String> {
     let logged = original.inputs.get(remark.action?)?;
     Some(format!("“{}”", describe_input(&logged.input)))
-}
-
-/// Returns whether a request fails only in the changed run.
-pub(super) fn has_failure(remarks: &[Remark]) -> bool {
-    first_failure(remarks).is_some()
 }
 
 /// Returns the sentences for `PairModel::remarks`, which complement `warnings`. `runs` are the original and

@@ -1,19 +1,26 @@
-//! The two runs of a comparison, each drawn by the ordinary stage in half of its room.
+//! The two pictures of a comparison. The ordinary stage draws them, plain like a figure and enlarged for an
+//! audience.
 
-use windtunnel_engine::world::World;
+use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_lesson::ShownNames;
-use windtunnel_model::{LayoutHints, Motion, Stage};
-use windtunnel_stage::camera::Camera;
+use windtunnel_model::{LayoutHints, Motion, Rect, Stage};
+use windtunnel_query::Entity;
 use windtunnel_stage::parts::countdowns::countdowns;
 
+use super::answer::Answer;
 use crate::player::ViewState;
 
-/// The least width of a picture, in pixels.
-const MIN_WIDTH: f64 = 400.0;
-/// The least factor to which a picture is shrunk. Below it, its text would be too small.
-const MIN_ZOOM: f64 = 0.7;
-/// The height of the line above each picture, in pixels.
-const HEADING_HEIGHT: f64 = 44.0;
+/// The largest factor by which a picture is enlarged, with one region and with several.
+const MAX_SCALE: f64 = 1.45;
+const MAX_SCALE_OF_REGIONS: f64 = 1.15;
+/// The width that an enlarged picture keeps, in its own units.
+const MIN_PICTURE_WIDTH: f64 = 400.0;
+/// The multiples of a picture's height that are tried for a world of which only some regions are shown.
+const HEIGHTS_BEFORE_CROPPING: [f64; 3] = [1.5, 2.0, 3.0];
+/// The margin around those regions, which has room for the plates on their edges.
+const CROP_MARGIN: f64 = 14.0;
+/// The distance between a marked thing and its ring.
+const RING_MARGIN: f64 = 5.0;
 
 /// The picture of a run at one moment.
 #[derive(Debug, PartialEq)]
@@ -22,38 +29,85 @@ pub struct Still {
     pub stage: Stage,
     /// The countdowns above that, which also label the marks of messages that wait for an ack.
     pub motion: Motion,
+    /// The ring around the thing at which the difference between the runs can be seen.
+    pub ring: Option<Rect>,
 }
 
 impl Still {
-    fn new(stage: Stage, world: &World) -> Self {
+    fn new(stage: Stage, world: &World, marked: Option<&Entity>) -> Self {
         let reduced_motion = true;
         let countdowns = countdowns(world.now(), &stage, reduced_motion);
-        Self { stage, motion: Motion { countdowns, ..Motion::default() } }
+        let ring = marked.and_then(|it| stage.place_of(it)).map(|it| it.grow(RING_MARGIN));
+        Self { stage, motion: Motion { countdowns, ..Motion::default() }, ring }
     }
 }
 
-/// Returns the pictures of both worlds; none if they do not fit beside each other on this view's stage.
-pub(super) fn pictures(worlds: [&World; 2], view: &ViewState) -> Option<[Still; 2]> {
-    let whole = view.hints();
-    let half =
-        LayoutHints { width: whole.width / 2.0, height: whole.height - HEADING_HEIGHT, ..whole };
-    if half.width < MIN_WIDTH || half.height < HEADING_HEIGHT {
-        return None;
-    }
-    let pictures = draw(worlds, view, half, None);
-    let fits = |Still { stage, .. }: &Still| {
-        Camera::FIT.viewport(stage).zoom * half.width / stage.window.w >= MIN_ZOOM
-    };
-    if pictures.iter().all(fits) { Some(pictures) } else { None }
-}
-
-/// Returns the pictures of both worlds, each laid out by `hints`.
+/// Returns both pictures of an answer, each for a room of this size in pixels.
 pub(super) fn draw(
-    worlds: [&World; 2],
+    answer: &Answer,
     view: &ViewState,
-    hints: LayoutHints,
     shown: Option<&ShownNames>,
+    width: f64,
+    height: f64,
 ) -> [Still; 2] {
-    let [original, changed] = view.stills(worlds, hints, shown);
-    [Still::new(original, worlds[0]), Still::new(changed, worlds[1])]
+    let worlds = answer.worlds.each_ref();
+    let has_regions = worlds[0].topology().clusters.len() > 1;
+    let largest = if has_regions { MAX_SCALE_OF_REGIONS } else { MAX_SCALE };
+    let scale = (width / MIN_PICTURE_WIDTH).clamp(1.0, largest);
+    let room = Rect::new(0.0, 0.0, width / scale, height / scale);
+    let lay_out = |height| {
+        let hints = LayoutHints {
+            width: room.w,
+            height,
+            is_figure: true,
+            is_presented: true,
+            ..LayoutHints::default()
+        };
+        view.stills(worlds, hints, shown)
+    };
+    let cropped = |factor: &f64| {
+        let mut stages = lay_out(room.h * factor);
+        for (stage, world) in stages.iter_mut().zip(worlds) {
+            crop(stage, world, &answer.hidden_regions, room);
+        }
+        stages
+    };
+    let shrinkage =
+        |[stage, _]: &[Stage; 2]| (stage.bounds.w / room.w).max(stage.bounds.h / room.h);
+    let heights: &[f64] =
+        if answer.hidden_regions.is_empty() { &[] } else { &HEIGHTS_BEFORE_CROPPING };
+    let best = heights.iter().map(cropped).min_by(|a, b| shrinkage(a).total_cmp(&shrinkage(b)));
+    let [original, changed] = best.unwrap_or_else(|| lay_out(room.h));
+    [
+        Still::new(original, worlds[0], answer.marked[0].as_ref()),
+        Still::new(changed, worlds[1], answer.marked[1].as_ref()),
+    ]
+}
+
+/// Removes some regions from a picture, and centres the rest in bounds that are at least as large as `room`.
+fn crop(stage: &mut Stage, world: &World, hidden: &[ClusterId], room: Rect) {
+    let is_hidden = |entity: &Entity| {
+        let region = match entity {
+            Entity::Cluster(cluster) => Some(*cluster),
+            Entity::Server(process) | Entity::App(process) => world.cluster_of(*process),
+            _ => entity.stream().map(|(cluster, _)| cluster),
+        };
+        region.is_some_and(|region| hidden.contains(&region))
+    };
+    let is_hidden_end = |name: &str| {
+        let region = name.split('/').next().and_then(|region| world.cluster_id(region));
+        region.is_some_and(|region| hidden.contains(&region))
+    };
+    stage.clusters.retain(|it| !is_hidden(&it.entity));
+    stage.servers.retain(|it| !is_hidden(&it.entity));
+    stage.apps.retain(|it| !is_hidden(&it.entity));
+    stage.stream_rows.retain(|it| !is_hidden(&it.entity));
+    stage.arrows.retain(|it| !is_hidden(&it.stream));
+    stage.feeds.retain(|it| !is_hidden(&it.entity));
+    stage.links.retain(|it| !it.names.iter().any(|name| is_hidden_end(name)));
+    let panels = stage.clusters.iter().map(|cluster| cluster.rect.grow(CROP_MARGIN));
+    let Some(kept) = panels.reduce(|all, panel| all.union(&panel)) else { return };
+    stage.lost_streams.retain(|pill| kept.contains(&pill.rect));
+    let (w, h) = (kept.w.max(room.w), kept.h.max(room.h));
+    stage.bounds = Rect::new(kept.centre().x - w / 2.0, kept.centre().y - h / 2.0, w, h);
 }

@@ -99,13 +99,6 @@ impl RunSource {
         SavedRun::up_to(&self.run.topology, &self.with_replies.inputs, end)
     }
 
-    /// Returns whether this run has the same topology and actions as `other`, and lasts at least as long.
-    pub(super) fn includes(&self, other: &Self) -> bool {
-        self.run.topology == other.run.topology
-            && self.run.inputs == other.run.inputs
-            && self.run.end >= other.run.end
-    }
-
     /// Returns whether a player has exactly the inputs of this run. It compares only their number and the
     /// last one, because any action, even in the past, becomes the last input.
     pub(super) fn is_played_by(&self, player: &Player) -> bool {

@@ -1,10 +1,12 @@
 //! The pair, as the page uses it.
 
+mod recount;
+
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::world::results::Downtime;
 use windtunnel_what_if::ChangeLine;
 
-use super::{ComparedAt, OnStage, WhatIf, WhatIfMenu};
+use super::{AnswerModel, MarkTone, OnStage, WhatIf, WhatIfMenu};
 use crate::Direction;
 use crate::player::tests::other_engine::{with_idle_steps, with_other_digest, with_scaled_steps};
 use crate::player::tests::overload::Page;
@@ -33,6 +35,10 @@ impl Page {
         while self.call("a what-if", WhatIf::work) {}
         // Tick until the player rests, at most 5,000 times.
         (0..5_000).all(|_| self.player.tick(100.0));
+        // An action in a compared run may have ended only now.
+        self.call("a frame", |_, _| {});
+        while self.call("a what-if", WhatIf::work) {}
+        self.player.finish_work();
     }
 
     fn choose(&mut self, label: &str) {
@@ -47,6 +53,30 @@ impl Page {
         let mut page = Self::open(SessionSource::Link(link.clone()));
         page.command(|what_if, stage| what_if.open_link(stage, link));
         page
+    }
+
+    fn answer(&self) -> AnswerModel {
+        self.what_if.model().slide.unwrap().answer.unwrap()
+    }
+
+    fn sentence(&self) -> String {
+        self.answer().text.unwrap().remove(0).text
+    }
+
+    /// Returns the names of the servers that are down at the end of the original and of the changed run.
+    fn stopped_servers(&self) -> [Vec<String>; 2] {
+        self.what_if.pair.as_ref().unwrap().settled_worlds().map(|world| {
+            let stopped = world.servers().filter(|(server, ..)| !world.is_up(*server));
+            stopped.map(|(server, ..)| world.short_name(server).to_owned()).collect()
+        })
+    }
+
+    /// Ends the comparison with an action that only the changed run can have.
+    fn edit_changed_run(&mut self) {
+        self.command(|what_if, stage| what_if.show_one(stage, true));
+        self.command(|_, stage| {
+            stage.player.type_text("nats stream add NEWS --subjects news --defaults")
+        });
     }
 
     fn replicas(&self) -> usize {
@@ -68,7 +98,6 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
     page.choose("R1");
     let pair = page.what_if.model().pair.unwrap();
     assert!(pair.scoreboard.has_difference(), "{pair:?}");
-    assert_eq!(pair.shows_both, Some(ComparedAt::End), "there is no damage");
     assert_eq!((pair.shows_changed, page.replicas()), (true, 1));
     assert_eq!(page.player.world().position(), pair.end);
     page.command(WhatIf::switch);
@@ -81,16 +110,78 @@ fn the_stage_switches_between_the_runs_and_ends_with_the_own_one() {
 }
 
 #[test]
-fn acting_ends_the_comparison_and_keeps_the_own_run() {
+fn a_fault_is_added_to_both_runs_and_survives_a_link_and_another_change() {
+    let mut page = Page::for_lesson("talks/duplicate-after-a-timeout.md");
+    let digest = page.player.world().digest();
+    page.choose("R1");
+    assert!(!page.what_if.model().pair.unwrap().scoreboard.has_difference());
+    page.command(WhatIf::invite_action);
+    page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
+    let sequel = page.what_if.model().slide.unwrap().sequel.unwrap();
+    assert_contains(&sequel, "the leader of ORDERS is killed");
+    assert_contains(&page.sentence(), "out of service");
+    assert_eq!(page.stopped_servers().map(|it| it.len()), [1, 1]);
+
+    let link = SavedRun::decode(&page.what_if.link(&page.player).unwrap().encode()).unwrap();
+    let mut other = Page::for_link(&link);
+    assert_eq!(other.what_if.model(), page.what_if.model());
+    assert_eq!(other.player.view_model().notice, None);
+
+    page.choose("R5");
+    assert_eq!(page.what_if.model().slide.unwrap().sequel, Some(sequel));
+    page.command(WhatIf::end);
+    assert_eq!(page.player.world().digest(), digest, "the talk has none of it");
+}
+
+#[test]
+fn a_fault_in_the_changed_run_hits_the_same_role_in_the_original() {
+    let mut page = Page::after_a_kill();
+    page.choose("R5");
+    page.command(|what_if, stage| what_if.show_one(stage, true));
+    let leaders = page.what_if.pair.as_ref().unwrap().settled_worlds().map(|world| {
+        let leader = world.stream(US, "ORDERS").unwrap().leader().unwrap();
+        world.short_name(leader).to_owned()
+    });
+    page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
+    for (stopped, leader) in page.stopped_servers().iter().zip(&leaders) {
+        assert!(stopped.len() == 2 && stopped.contains(leader), "{stopped:?} lacks {leader}");
+    }
+    assert_eq!(page.answer().marks.unwrap().map(|it| it.tone), [MarkTone::Bad, MarkTone::Good]);
+}
+
+#[test]
+fn a_press_is_added_to_both_runs_but_a_look_or_a_lookup_is_not() {
     let mut page = Page::after_a_kill();
     page.choose("R1");
+    page.command(WhatIf::invite_action);
+    page.command(|_, stage| stage.player.type_text("nats stream info ORDERS"));
     page.play(PlayerCommand::StepBack);
-    assert!(page.what_if.model().pair.is_some(), "looking is not acting");
-    page.play(PlayerCommand::ApplyInput(CRASH.at("audit")));
+    let model = page.what_if.model();
+    assert!(model.pair.is_some() && model.slide.is_none());
+    page.play(PlayerCommand::Publish(page.player.world().process("checkout").unwrap()));
+    let results = page.what_if.results().unwrap();
+    assert_eq!(results.map(|(_, it)| it.count(Count::Published)), [2, 2]);
+    assert_eq!(results.map(|(_, it)| it.count(Count::Acknowledged)), [2, 1]);
+}
+
+#[test]
+fn an_action_that_only_one_run_can_have_ends_the_comparison_and_keeps_the_own_run() {
+    let mut page = Page::after_a_kill();
+    page.choose("R1");
+    page.edit_changed_run();
     let model = page.what_if.model();
     assert_eq!((model.pair, model.is_away, page.replicas()), (None, true, 1));
     page.command(WhatIf::end);
     assert_eq!(page.replicas(), 3);
+}
+
+#[test]
+fn the_menu_says_why_it_cannot_add_servers() {
+    let page = Page::for_lesson("talks/split-brain.md");
+    let rows = page.what_if.menu(&page.player).rows;
+    let target = &rows.iter().find(|row| row.kind == "replicas").unwrap().targets[0];
+    assert!(target.choices.iter().all(|choice| choice.label != "R5"));
+    assert_contains(target.refusal.as_ref().unwrap(), "cuts the links");
 }
 
 #[test]
@@ -142,9 +233,12 @@ fn the_user_hears_that_actions_in_the_what_if_of_a_lesson_are_not_saved() {
     let mut page = Page::for_lesson("talks/power-cut.md");
     page.choose("R1");
     assert!(!page.what_if.model().is_unsaved);
-    page.play(PlayerCommand::ApplyInput(CRASH.at("us-east/n1")));
+    page.edit_changed_run();
     assert!(page.what_if.model().is_unsaved);
-    assert_eq!(page.player.view_model().notice.as_deref(), Some(super::NOT_SAVED));
+    assert_contains(
+        &page.player.view_model().notice.unwrap(),
+        "Nothing you do in this run is saved",
+    );
 }
 
 #[test]
@@ -165,57 +259,48 @@ fn a_presented_lesson_compares_its_whole_story_from_its_first_slide() {
 }
 
 #[test]
-fn both_outcomes_are_shown_where_they_fit_until_the_user_moves_in_one() {
-    let mut page = Page::after_a_kill();
-    page.choose("R1");
-    for (width, fits) in [(700.0, false), (1400.0, true)] {
-        page.player.resize(width, 700.0);
-        assert_eq!(page.what_if.outcomes(&page.player).is_some(), fits, "{width}");
-    }
-    let shows_both = |page: &Page| page.what_if.model().pair.unwrap().shows_both.is_some();
-    assert!(shows_both(&page));
-    page.play(PlayerCommand::StepBack);
-    page.command(WhatIf::end_if_user_acted);
-    assert!(!shows_both(&page));
-    page.command(WhatIf::show_both);
-    page.command(WhatIf::end_if_user_acted);
-    assert!(shows_both(&page));
-}
-
-#[test]
-fn a_comparison_opens_at_the_damage_of_one_run_and_its_end_is_one_press_away() {
-    // The talk, the change, and whether the damage is in the changed run.
-    for (file, label, is_in_changed) in
-        [("talks/fail-back.md", "all", true), ("talks/slow-worker.md", "30 s", false)]
-    {
-        let mut page = Page::for_lesson(file);
+fn the_pictures_mark_the_difference_at_a_moment_that_shows_it() {
+    // The talk, the change, and the tones of the original and of the changed run.
+    for (talk, label, tones) in [
+        ("region-goes-dark", "5 s", [MarkTone::Good, MarkTone::Bad]),
+        ("slow-worker", "30 s", [MarkTone::Bad, MarkTone::Good]),
+        ("worker-dies", "30 s", [MarkTone::Plain, MarkTone::Bad]),
+    ] {
+        let mut page = Page::for_lesson(&format!("talks/{talk}.md"));
         page.choose(label);
-        page.command(WhatIf::end_if_user_acted);
-        let model = page.what_if.model().pair.unwrap();
-        assert_eq!(model.shows_both, Some(ComparedAt::Damage), "{file}");
-        assert_eq!(model.shows_changed, is_in_changed, "{file}");
-        let worlds = &page.what_if.pair.as_ref().unwrap().damage.as_ref().unwrap().worlds;
-        let [damaged, other] = [is_in_changed, !is_in_changed].map(|it| &worlds[usize::from(it)]);
-        assert_eq!(damaged.digest(), page.player.world().digest(), "{file}");
-        assert_eq!(damaged.now(), other.now(), "{file}");
-        assert!(damaged.harms().next().is_some() && other.harms().next().is_none(), "{file}");
-        for (direction, at) in
-            [(Direction::Next, ComparedAt::End), (Direction::Previous, ComparedAt::Damage)]
-        {
-            page.command(|what_if, stage| assert!(what_if.move_slide(stage, direction)));
-            assert_eq!(page.what_if.model().pair.unwrap().shows_both, Some(at), "{file}");
-        }
+        assert_eq!(page.answer().marks.unwrap().map(|it| it.tone), tones, "{talk}");
+        let pictures = page.what_if.answer_pictures(&page.player, 600.0, 400.0).unwrap();
+        assert!(pictures.iter().all(|it| it.ring.is_some()), "{talk}");
+        let worlds = &page.what_if.pair.as_ref().unwrap().answer.worlds;
+        let shows_trouble =
+            |world: &World| world.harms().next().is_some() || !world.unfinished().is_empty();
+        assert_eq!(
+            worlds.each_ref().map(shows_trouble),
+            tones.map(|it| it == MarkTone::Bad),
+            "{talk}"
+        );
     }
 }
 
 #[test]
-fn a_run_that_escapes_damage_by_stopping_is_compared_at_the_end() {
+fn a_run_that_escapes_a_duplicate_by_stopping_is_not_called_better() {
     let mut page = Page::for_lesson("talks/leader-dies-before-the-ack.md");
     page.choose("R2");
-    let pair = page.what_if.model().pair.unwrap();
-    assert_eq!(pair.shows_both, Some(ComparedAt::End));
-    let marked = |run: usize| pair.scoreboard.rows.iter().any(|row| row.cells[run].is_damage);
-    assert!(marked(0) && marked(1), "{:?}", pair.scoreboard);
+    let answer = page.answer();
+    assert_eq!(answer.marks.unwrap()[1].tone, MarkTone::Bad);
+    assert!(!format!("{} {:?}", page.sentence(), answer.details).contains("twice"));
+}
+
+#[test]
+fn the_pictures_of_many_regions_have_only_those_of_the_answer_and_are_not_shrunk() {
+    let mut page = Page::for_lesson("talks/leaf-links-or-gateways.md");
+    page.command(|what_if, stage| what_if.ask(stage, 0));
+    page.command(WhatIf::show_answer);
+    assert_contains(&page.answer().moment, "Not shown: ap-south and airport");
+    for picture in page.what_if.answer_pictures(&page.player, 590.0, 400.0).unwrap() {
+        let Stage { clusters, bounds, .. } = picture.stage;
+        assert!(clusters.len() == 2 && bounds.w <= 590.0 && bounds.h <= 400.0, "{bounds:?}");
+    }
 }
 
 #[test]
@@ -228,7 +313,8 @@ fn a_frozen_leader_loses_its_lock_unawares_but_a_restarted_one_does_not() {
         let change = choices.find(|choice| choice.label == "10 s").unwrap().change;
         page.command(|what_if, stage| what_if.choose(stage, change));
         let pair = page.what_if.model().pair.unwrap();
-        assert_eq!(pair.has_damage, is_unaware, "{title}: {:?}", pair.scoreboard);
+        let has_damage = pair.scoreboard.rows.iter().any(|row| row.cells[1].is_damage);
+        assert_eq!(has_damage, is_unaware, "{title}: {:?}", pair.scoreboard);
     }
 }
 
@@ -241,7 +327,7 @@ fn a_publisher_that_was_stopped_to_settle_a_run_goes_on_after_the_comparison() {
     page.play(PlayerCommand::ApplyInput(input));
     page.choose("R1");
     page.play(PlayerCommand::SetReducedMotion(true));
-    page.play(PlayerCommand::ApplyInput(CRASH.at("audit")));
+    page.edit_changed_run();
     let mut later = page.player.world().clone();
     later.run_until(later.now() + Span::secs(10));
     let [before, after] =
@@ -262,7 +348,7 @@ fn a_prepared_what_if_shows_its_question_then_its_answer_and_returns_to_the_talk
     page.command(next);
     assert!(page.what_if.model().slide.unwrap().answer.unwrap().text.is_ok());
     assert!(page.what_if.answer_pictures(&page.player, 600.0, 400.0).is_some());
-    page.command(WhatIf::show_both);
+    page.command(|what_if, stage| what_if.show_one(stage, true));
     assert_eq!(page.what_if.model().slide, None);
     page.command(WhatIf::show_answer);
     page.command(next);

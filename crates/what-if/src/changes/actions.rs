@@ -5,7 +5,7 @@ use windtunnel_engine::client::{Answer, Call, Draft, kv, object};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::Input;
 
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::{Plan, api_subject};
 use super::thing::Thing;
 use super::value::{Value, ValueType};
@@ -21,7 +21,11 @@ pub static ACTION_GAP: ChangeKind = ChangeKind {
     title: "Wait before an action",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(600), zero: Some(NO_WAIT) },
     ready: &[NO_WAIT, "30 s", "3 min"],
-    label: RunLabel::Text("with {} before that action"),
+    label: Wording::Text("with {} before that action"),
+    question: Wording::Computed(|value| match value {
+        NO_WAIT => "{thing} had come without a wait".to_owned(),
+        _ => format!("{{thing}} had come after a wait of {value}"),
+    }),
     note: "",
     scope: Scope::Run { thing: Thing::Action, visit: set_gap },
 };
@@ -32,7 +36,8 @@ pub static ACTION: ChangeKind = ChangeKind {
     title: "Action",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: RunLabel::Text("without that action"),
+    label: Wording::Text("without that action"),
+    question: Wording::Text("{thing} had been left out"),
     note: "Only the run's own actions are repeated. If this one guards against something that does not \
         happen in this run, the numbers cannot show why it is needed.",
     scope: Scope::Run { thing: Thing::Action, visit: leave_out },
@@ -56,12 +61,25 @@ fn set_gap(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 /// first lookup is what waits.
 fn first_input(plan: &Plan, action: usize) -> usize {
     let [Input::Call { client: actor, .. }] = &plan.inputs[action][..] else { return action };
-    let is_lookup = |inputs: &&Vec<Input>| {
+    let asks_for_info = |inputs: &&Vec<Input>| {
         let [Input::Call { client, call }] = &inputs[..] else { return false };
         client == actor
             && api_subject(call).is_some_and(|(_, endpoint)| endpoint.contains(".INFO."))
     };
-    action - plan.inputs[..action].iter().rev().take_while(is_lookup).count()
+    action - plan.inputs[..action].iter().rev().take_while(asks_for_info).count()
+}
+
+/// Returns whether an input only asks the JetStream API about something.
+pub fn is_lookup(input: &Input) -> bool {
+    let Input::Call { call, .. } = input else { return false };
+    let Some((_, endpoint)) = api_subject(call) else { return false };
+    matches!(
+        endpoint.split('.').collect::<Vec<_>>()[..],
+        ["INFO"]
+            | [_, "INFO" | "NAMES" | "LIST", ..]
+            | ["DIRECT", "GET", ..]
+            | ["STREAM", "MSG", "GET", ..]
+    )
 }
 
 fn leave_out(plan: &mut Plan, visitor: &mut Visitor<'_>) {

@@ -4,7 +4,7 @@ use windtunnel_engine::client::{API_TIMEOUT, Answer, Behaviour, Call};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::Topology;
 
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::Plan;
 use super::thing::Thing;
 use super::value::{NONE, Value, ValueType};
@@ -15,11 +15,15 @@ pub static RETRIES: ChangeKind = ChangeKind {
     title: "Retries",
     value_type: ValueType::Count(0..=100),
     ready: &["none", "1", "5"],
-    label: RunLabel::Computed(|value| match value {
+    label: Wording::Computed(|value| match value {
         NONE => "without retries".to_owned(),
         "1" => "with 1 retry".to_owned(),
         _ => format!("with {value} retries"),
     }),
+    question: Wording::OrNone(
+        "{thing} retried a publish up to {} time{s}",
+        "{thing} never retried a publish",
+    ),
     note: "A retry can recover from a missing ack. Without a message ID, it can also store the message \
         twice.",
     scope: Scope::Run { thing: Thing::App, visit: visit_retries },
@@ -31,7 +35,8 @@ pub static TIMEOUT: ChangeKind = ChangeKind {
     title: "Publish timeout",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "30 s"],
-    label: RunLabel::Text("with a timeout of {}"),
+    label: Wording::Text("with a timeout of {}"),
+    question: Wording::Text("publishers waited {} for an ack"),
     note: "A long timeout tolerates longer delays but blocks the publisher for longer if no answer \
         comes. After a timeout, the message may or may not be stored.",
     scope: Scope::Run { thing: Thing::All("publishers"), visit: visit_timeout },
@@ -43,7 +48,8 @@ pub static PROCESSING: ChangeKind = ChangeKind {
     title: "Processing time",
     value_type: ValueType::Time { range: Span::millis(1)..=Span::secs(120), zero: None },
     ready: &["1 s", "10 s", "1 min"],
-    label: RunLabel::Text("with {} per task"),
+    label: Wording::Text("with {} per task"),
+    question: Wording::Text("{thing} needed {} for each task"),
     note: "A task that takes longer than the ack wait can be redelivered unless its worker reports \
         progress.",
     scope: Scope::Run { thing: Thing::App, visit: visit_processing },
@@ -55,7 +61,11 @@ pub static IN_PROGRESS: ChangeKind = ChangeKind {
     title: "In-progress interval",
     value_type: ValueType::Time { range: Span::millis(100)..=Span::secs(120), zero: Some(NONE) },
     ready: &["2 s", "10 s", "none"],
-    label: RunLabel::OrNone("with a progress report every {}", "without progress reports"),
+    label: Wording::OrNone("with a progress report every {}", "without progress reports"),
+    question: Wording::OrNone(
+        "the workers reported their progress every {}",
+        "the workers never reported their progress",
+    ),
     note: "A progress report restarts the ack wait, so it helps only if it arrives before the wait \
         expires. A stuck worker that keeps reporting never gives its task back.",
     scope: Scope::Run { thing: Thing::All("workers"), visit: visit_in_progress },
@@ -67,7 +77,8 @@ pub static NAK_DELAY: ChangeKind = ChangeKind {
     title: "Nak delay",
     value_type: ValueType::Time { range: Span::millis(10)..=Span::secs(3_600), zero: Some(NONE) },
     ready: &["1 s", "10 s", "none"],
-    label: RunLabel::OrNone("with naks delayed by {}", "without a nak delay"),
+    label: Wording::OrNone("with naks delayed by {}", "without a nak delay"),
+    question: Wording::OrNone("a nak asked for a delay of {}", "a nak asked for no delay"),
     note: "A delay gives a failing service time to recover, but later messages can overtake the delayed \
         one.",
     scope: Scope::Run { thing: Thing::All("naks"), visit: visit_nak_delay },
@@ -79,7 +90,8 @@ pub static BATCH: ChangeKind = ChangeKind {
     title: "Batch size",
     value_type: ValueType::Count(1..=100),
     ready: &["1", "5"],
-    label: RunLabel::Text("with batches of {}"),
+    label: Wording::Text("with batches of {}"),
+    question: Wording::Text("the workers fetched {} message{s} at a time"),
     note: "A larger batch saves requests, but the ack wait keeps running while messages queue at the \
         worker.",
     scope: Scope::Run { thing: Thing::All("workers"), visit: visit_batch },
@@ -91,7 +103,12 @@ pub static FAILURE: ChangeKind = ChangeKind {
     title: "On task failure",
     value_type: ValueType::Choice(&["crash", "nak", "term"]),
     ready: &["crash", "nak", "term"],
-    label: RunLabel::Text("with a {} for a failed task"),
+    label: Wording::Text("with a {} for a failed task"),
+    question: Wording::ByChoice(&[
+        "a worker crashed when its task fails",
+        "a worker handed a failed task back, with a nak",
+        "a worker dropped a failed task, with a term",
+    ]),
     note: "After a crash, the task is not redelivered until the ack wait expires. A nak requests \
         redelivery. A term drops the task for good, even if another attempt would have succeeded.",
     scope: Scope::Run { thing: Thing::All("workers"), visit: visit_failure },
@@ -103,7 +120,8 @@ pub static SERVER: ChangeKind = ChangeKind {
     title: "Connects to",
     value_type: ValueType::Choice(&FIRST_SERVERS),
     ready: &["n1", "n2", "n3"],
-    label: RunLabel::Text("with the app on {}"),
+    label: Wording::Text("with the app on {}"),
+    question: Wording::Text("{thing} were connected to the server {}"),
     note: "Any server can fail or be cut off, so none is guaranteed to be safe.",
     scope: Scope::Run { thing: Thing::App, visit: visit_server },
 };

@@ -7,7 +7,7 @@ use windtunnel_engine::client::{Behaviour, Call, Draft};
 
 use super::configs::{Owner, for_each_config, recorded_configs};
 use super::field::ConfigTarget;
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::Plan;
 use super::thing::Thing;
 use super::value::{Value, ValueType};
@@ -18,7 +18,8 @@ pub static CONSUMER_NAME: ChangeKind = ChangeKind {
     title: "Consumer name",
     value_type: ValueType::Choice(&["unique"]),
     ready: &["unique"],
-    label: RunLabel::Text("with different consumer names"),
+    label: Wording::Text("with different consumer names"),
+    question: Wording::Text("{thing} had a name of its own"),
     note: "If a stream and its consumer have the same names in two domains, an ack for one consumer can \
         also reach the other.",
     scope: Scope::Run { thing: Thing::Configured(&[Owner::Consumer]), visit },

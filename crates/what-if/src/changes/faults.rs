@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::{
-    CRASH, FaultKind, FaultTarget, LOSE_DISK, PAUSE, POWER_CUT, STOP, WIN,
+    CRASH, FaultKind, FaultTarget, LAME_DUCK, LOSE_ACK, LOSE_DISK, PAUSE, POWER_CUT, STOP, WIN,
 };
 use windtunnel_engine::world::{Cluster, Fault, Input, Topology};
 
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::{Plan, TimedFault};
 use super::thing::Thing;
 use super::value::{Value, ValueType};
@@ -22,7 +22,8 @@ pub static FAULT: ChangeKind = ChangeKind {
     title: "Fault",
     value_type: ValueType::Choice(&["left out"]),
     ready: &["left out"],
-    label: RunLabel::Text("without that fault"),
+    label: Wording::Text("without that fault"),
+    question: Wording::Text("{thing} had not happened"),
     note: "All other actions stay the same, even those that only made sense after this fault.",
     scope: Scope::Run { thing: Thing::Fault, visit: leave_out },
 };
@@ -33,7 +34,8 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
     title: "Fault duration",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "3 min"],
-    label: RunLabel::Text("with the fault healed after {}"),
+    label: Wording::Text("with the fault healed after {}"),
+    question: Wording::Text("{thing} had been over after {}"),
     note: "The other actions keep their times, so the fault may now overlap different ones.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_length },
 };
@@ -44,7 +46,8 @@ pub static FREEZE: ChangeKind = ChangeKind {
     title: "Freeze instead of crash",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "1 min"],
-    label: RunLabel::Text("with a freeze of {} instead"),
+    label: Wording::Text("with a freeze of {} instead"),
+    question: Wording::Text("{thing} had been a freeze of {}"),
     note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
     scope: Scope::Run { thing: Thing::Fault, visit: freeze },
 };
@@ -55,7 +58,8 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     title: "Kind of failure",
     value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
     ready: &["crash", "shutdown", "power cut", "disk loss"],
-    label: RunLabel::Text("with a {} instead"),
+    label: Wording::Text("with a {} instead"),
+    question: Wording::Text("{thing} had been a {}"),
     note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
         disk erases everything. Only a shutdown lets a leader hand over.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_kind },
@@ -79,7 +83,8 @@ pub static FAULT_VICTIM: ChangeKind = ChangeKind {
         "two followers",
         "its whole cluster",
     ],
-    label: RunLabel::Text("with the fault on {}"),
+    label: Wording::Text("with the fault on {}"),
+    question: Wording::Text("{thing} had hit {} instead"),
     note: "A stream needs an election only if its leader fails, and stops without a majority. Chance \
         decides who wins an election, so another run can end differently.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_victim },
@@ -91,7 +96,8 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     title: "Also crash",
     value_type: ValueType::Choice(&["its server"]),
     ready: &["its server"],
-    label: RunLabel::Text("with its server crashing too"),
+    label: Wording::Text("with its server crashing too"),
+    question: Wording::Text("{thing} had taken its server down too"),
     note: "This change does not restart that server.",
     scope: Scope::Run { thing: Thing::Fault, visit: crash_server_too },
 };
@@ -226,15 +232,26 @@ const fn breaks_links(fault: &Fault) -> bool {
     matches!(fault.kind.target, FaultTarget::Link | FaultTarget::Direction | FaultTarget::Sides)
 }
 
-/// Returns whether a run would mean the same with more servers. A new server would escape a fault that names
-/// all servers, or the links between them.
-pub(super) fn allows_more_servers(inputs: &[Option<&Input>], faults: &[Range<usize>]) -> bool {
-    let depends_on_servers = |input: &&Input| match input {
-        Input::Fault(fault) => breaks_links(fault) && fault.at.iter().any(|end| end.contains('/')),
-        Input::Grow(_) | Input::Link { .. } => true,
-        _ => false,
-    };
-    !inputs.iter().flatten().any(depends_on_servers) && faults.iter().all(|it| it.len() == 1)
+/// Returns why a run would not mean the same with more servers, as a clause; none if it would.
+pub(super) fn obstacle_to_more_servers(
+    inputs: &[Option<&Input>],
+    faults: &[Range<usize>],
+) -> Option<&'static str> {
+    if faults.iter().any(|inputs| inputs.len() > 1) {
+        return Some("a fault of this run names every server, and a new one would escape it");
+    }
+    inputs.iter().flatten().find_map(|input| match input {
+        Input::Fault(fault)
+            if breaks_links(fault) && fault.at.iter().any(|end| end.contains('/')) =>
+        {
+            Some(
+                "this run cuts the links between named servers, and a new one would keep its links",
+            )
+        }
+        Input::Link { .. } => Some("this run changes the link between named servers or regions"),
+        Input::Grow(_) => Some("this run changes its servers or regions itself"),
+        _ => None,
+    })
 }
 
 /// Returns the faults among inputs, each as the indexes of its inputs.
@@ -269,6 +286,29 @@ pub(super) fn describe(inputs: &[Option<&Input>]) -> Option<String> {
         }
         _ => None,
     }
+}
+
+/// Returns a fault as a noun phrase, given its inputs: "the crash of us-east/n2".
+pub(super) fn noun_phrase(inputs: &[Option<&Input>]) -> Option<String> {
+    let quoted = || Some(format!("the fault “{}”", describe(inputs)?));
+    let [Some(Input::Fault(fault)), others @ ..] = inputs else { return quoted() };
+    let name = fault.target_name();
+    let victim = if others.is_empty() { name } else { name.split('/').next()? };
+    let noun = match fault.kind {
+        kind if *kind == CRASH && fault.value == LOSE_DISK => "the disk loss of",
+        kind if *kind == CRASH => "the crash of",
+        kind if *kind == POWER_CUT => "the power cut in",
+        kind if *kind == STOP => "the shutdown of",
+        kind if *kind == LAME_DUCK => "the graceful shutdown of",
+        kind if *kind == PAUSE => "the freeze of",
+        kind if *kind == LOSE_ACK => "the lost ack of",
+        kind if kind.target == FaultTarget::Sides => return Some("the network split".to_owned()),
+        _ if breaks_links(fault) => {
+            return Some(format!("the cut between {}", fault.at.join(" and ")));
+        }
+        _ => return quoted(),
+    };
+    Some(format!("{noun} {victim}"))
 }
 
 /// Returns the number of inputs at the front, if they give each server of a cluster the same fault as the

@@ -3,7 +3,7 @@
 use super::configs::Owner;
 use super::plan::Plan;
 use super::thing::Thing;
-use super::value::{Value, ValueType};
+use super::value::{NONE, Value, ValueType};
 
 /// A kind of change: a row of the table.
 #[derive(Debug)]
@@ -15,20 +15,44 @@ pub struct ChangeKind {
     pub(super) value_type: ValueType,
     /// The values that the menu offers, as the user would type them.
     pub(super) ready: &'static [&'static str],
-    pub(super) label: RunLabel,
+    /// The name of a changed run: "with R1".
+    pub(super) label: Wording,
+    /// The words that follow "What if" in the heading of a comparison. `{thing}` stands for the target.
+    pub(super) question: Wording,
     /// The setting's trade-off, which one run may not show; empty if it has no cost. It must be true of every
     /// run and every value.
     pub note: &'static str,
     pub(super) scope: Scope,
 }
 
-/// The name of a changed run, such as "with R1". In a text, `{}` stands for the value.
+/// Words that depend on a value. In a text, `{}` stands for the value, and `{s}` for the ending of a plural.
 #[derive(Debug)]
-pub(super) enum RunLabel {
+pub(super) enum Wording {
     Text(&'static str),
     /// The second text is for the value `none`.
     OrNone(&'static str, &'static str),
+    /// A text for each word of a [`ValueType::Choice`], in their order.
+    ByChoice(&'static [&'static str]),
     Computed(fn(&str) -> String),
+}
+
+impl Wording {
+    /// Returns the words for a value of this type.
+    pub(super) fn fill(&self, value_type: &ValueType, value: &Value) -> String {
+        let word = value_type.format(value);
+        match (self, value) {
+            (Self::OrNone(_, text), _) if word == NONE => (*text).to_owned(),
+            (Self::Text(text) | Self::OrNone(text, _), _) => {
+                text.replace("{s}", if word == "1" { "" } else { "s" }).replace("{}", &word)
+            }
+            (Self::ByChoice(texts), Value::Number(index)) => {
+                let text = usize::try_from(*index).ok().and_then(|index| texts.get(index));
+                text.copied().unwrap_or_default().to_owned()
+            }
+            (Self::ByChoice(_), _) => word,
+            (Self::Computed(write), _) => write(&word),
+        }
+    }
 }
 
 /// The part of a run that a kind of change applies to.

@@ -6,7 +6,7 @@
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::world::{ClientSpec, Growth, Input, Role};
 
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::Plan;
 use super::regions::Regions;
 use super::thing::Thing;
@@ -18,7 +18,8 @@ pub static LATENCY: ChangeKind = ChangeKind {
     title: "Latency",
     value_type: ValueType::Time { range: Span::micros(10)..=Span::secs(10), zero: None },
     ready: &["5 ms", "50 ms", "500 ms"],
-    label: RunLabel::Text("with a latency of {}"),
+    label: Wording::Text("with a latency of {}"),
+    question: Wording::Text("a message took {} {thing}"),
     note: "",
     scope: Scope::Run { thing: Thing::Link, visit },
 };

@@ -8,7 +8,7 @@ use windtunnel_engine::client::{Behaviour, Call};
 use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::world::results::APP_MSG_ID;
 
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::Plan;
 use super::thing::Thing;
 use super::value::ValueType;
@@ -19,9 +19,10 @@ pub static MESSAGE_IDS: ChangeKind = ChangeKind {
     title: "Message IDs",
     value_type: ValueType::Choice(&["off", "on"]),
     ready: &["on", "off"],
-    label: RunLabel::Computed(|value| {
+    label: Wording::Computed(|value| {
         if value == "on" { "with message IDs" } else { "without message IDs" }.to_owned()
     }),
+    question: Wording::ByChoice(&["no message had an ID", "every message had an ID"]),
     note: "With an ID, a stream recognises a retry within its duplicate window. An ID neither triggers \
         retries nor prevents redelivery.",
     scope: Scope::Run { thing: Thing::All("publishers"), visit },

@@ -30,11 +30,12 @@ use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::StreamKey;
 
 use super::run::RecordedRun;
-use kind::{RunLabel, Scope, Visitor};
+use kind::{Scope, Visitor};
 use outline::Outline;
 use thing::Thing;
 use value::ValueType;
 
+pub use actions::is_lookup;
 pub use configs::Configured;
 pub use field::ConfigTarget;
 pub use kind::ChangeKind;
@@ -228,9 +229,12 @@ impl ChangeKind {
             let name = ConfigTarget::parse(target).map_or("", |target| target.cluster);
             let cluster = outline.regions.cluster(name);
             let servers = cluster.map_or(1, |cluster| cluster.servers.len() as u64);
-            if *replicas > servers && !outline.allows_more_servers {
+            if *replicas > servers
+                && let Some(obstacle) = outline.obstacle_to_more_servers
+            {
                 return Err(format!(
-                    "Each replica needs a server: {name} has room for 1 to {servers}."
+                    "Each replica needs a server, and {name} has {servers}. None can be added, because \
+                     {obstacle}."
                 ));
             }
         }
@@ -266,13 +270,15 @@ impl Change {
 
     /// Returns the change in a few words: "with R1".
     pub fn label(&self) -> String {
+        self.row().map_or_else(String::new, |kind| kind.label.fill(&kind.value_type, &self.value))
+    }
+
+    /// Returns the change as a question in everyday words: "What if ORDERS had only one replica?"
+    pub fn question(&self, run: &RecordedRun) -> String {
         let Some(kind) = self.row() else { return String::new() };
-        let value = kind.format(&self.value);
-        match kind.label {
-            RunLabel::OrNone(_, text) if value == value::NONE => text.to_owned(),
-            RunLabel::Text(text) | RunLabel::OrNone(text, _) => text.replace("{}", &value),
-            RunLabel::Computed(label) => label(&value),
-        }
+        let thing = kind.thing().noun_phrase(&Outline::new(run, |_| false), &self.target);
+        let words = kind.question.fill(&kind.value_type, &self.value);
+        format!("What if {}?", words.replacen("{thing}", &thing, 1))
     }
 
     /// Returns the thing that it changes, in words; empty if its label says it all.
@@ -296,7 +302,7 @@ impl Change {
         kind.check(outline, &self.target, &self.value)?;
         if let (ValueType::Replicas, Value::Number(replicas)) = (&kind.value_type, &self.value)
             && let Some(target) = ConfigTarget::parse(&self.target)
-            && outline.allows_more_servers
+            && outline.obstacle_to_more_servers.is_none()
         {
             plan.add_servers(target.cluster, *replicas as usize);
         }

@@ -20,8 +20,8 @@ pub(super) struct Outline<'a> {
     pub(super) regions: Regions,
     /// The indexes of the inputs of each fault.
     pub(super) faults: Vec<Range<usize>>,
-    /// True if the run would mean the same with more servers.
-    pub(super) allows_more_servers: bool,
+    /// The reason why the run would not mean the same with more servers, if there is one.
+    pub(super) obstacle_to_more_servers: Option<&'static str>,
     fault_labels: OnceCell<Labels>,
     action_labels: OnceCell<Labels>,
 }
@@ -38,7 +38,7 @@ impl<'a> Outline<'a> {
         Self {
             run,
             regions: Regions::new(topology, inputs.iter().flatten().copied()),
-            allows_more_servers: faults::allows_more_servers(&inputs, &faults),
+            obstacle_to_more_servers: faults::obstacle_to_more_servers(&inputs, &faults),
             faults,
             inputs,
             fault_labels: OnceCell::new(),
@@ -53,6 +53,14 @@ impl<'a> Outline<'a> {
         };
         let find_all = || Labels::new(self.faults.iter().filter_map(describe));
         self.fault_labels.get_or_init(find_all).get(target)
+    }
+
+    /// Returns a fault as a noun phrase, given the index of its first input as a target.
+    pub(super) fn fault_noun(&self, target: &str) -> String {
+        let name = |fault: &Range<usize>| {
+            Some((fault.start, faults::noun_phrase(self.inputs.get(fault.clone())?)?))
+        };
+        Labels::new(self.faults.iter().filter_map(name)).get(target)
     }
 
     /// Returns an action in words, given the index of its input as a target.

@@ -23,6 +23,8 @@ pub struct ChangeOffer {
     pub values: Vec<Value>,
     /// The values for the menu: those of its kind that are possible here, and would be a change.
     pub ready: Vec<Value>,
+    /// The reason why another value of its kind is not possible here.
+    pub refusal: Option<String>,
 }
 
 /// The things of a run that one kind of change can change.
@@ -68,11 +70,12 @@ impl<'a> Survey<'a> {
             let values = values.remove(target).unwrap_or_default();
             let mut ready: Vec<Value> =
                 kind.ready.iter().filter_map(|text| kind.value_type.parse(text)).collect();
+            let refusal = ready.iter().find_map(|value| self.check(kind, target, value).err());
             ready.retain(|value| {
                 values != std::slice::from_ref(value) && self.check(kind, target, value).is_ok()
             });
-            if !ready.is_empty() || kind.takes_text() {
-                listed.push(ChangeOffer { target: target.to_owned(), values, ready });
+            if !ready.is_empty() || kind.takes_text() || refusal.is_some() {
+                listed.push(ChangeOffer { target: target.to_owned(), values, ready, refusal });
             }
         }
         Offers { listed, has_unlisted }

@@ -6,7 +6,7 @@ use windtunnel_engine::kernel::Span;
 
 use super::configs::{RecordedConfig, recorded_configs};
 use super::field::ConfigTarget;
-use super::kind::{ChangeKind, RunLabel, Scope, Visitor};
+use super::kind::{ChangeKind, Scope, Visitor, Wording};
 use super::plan::Plan;
 use super::thing::Thing;
 use super::value::ValueType;
@@ -14,13 +14,17 @@ use super::value::ValueType;
 /// Sets the `sync_interval` of a cluster, in nanoseconds; zero is `always`.
 pub static SYNC_INTERVAL: ChangeKind = ChangeKind {
     name: "sync_interval",
-    title: "Sync interval (sync_interval)",
+    title: "Sync interval",
     value_type: ValueType::Time {
         range: Span::millis(10)..=Span::secs(3_600),
         zero: Some("always"),
     },
     ready: &["always", "1 s", "2 min"],
-    label: RunLabel::Text("with sync_interval {}"),
+    label: Wording::Text("with sync_interval {}"),
+    question: Wording::Computed(|value| match value {
+        "always" => "the servers of {thing} saved every write to disk at once".to_owned(),
+        _ => format!("the servers of {{thing}} saved to disk every {value}"),
+    }),
     note: "A power cut loses what a server has not flushed. Here a flush takes no time; on a real disk, \
         frequent flushes slow publishers down.",
     scope: Scope::Run { thing: Thing::Cluster, visit: visit_sync_interval },

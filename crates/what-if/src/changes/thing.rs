@@ -62,6 +62,16 @@ impl Thing {
         }
     }
 
+    /// Returns a target in the words of a question: "the consumer billing".
+    pub(super) fn noun_phrase(self, outline: &Outline<'_>, target: &str) -> String {
+        match self {
+            Self::Configured(_) => configured_noun_phrase(outline, target),
+            Self::Fault => outline.fault_noun(target),
+            Self::Action => format!("the step “{}”", outline.action_label(target)),
+            _ => self.subject(outline, target),
+        }
+    }
+
     /// Returns the ways in which a line can name a target, the shortest first: `stream ORDERS`, `fault 2`.
     pub(super) fn addresses(self, outline: &Outline<'_>, target: &str) -> Vec<String> {
         let numbered = |noun: &str, number: Option<usize>| {
@@ -90,6 +100,19 @@ const fn noun_of(owner: Owner) -> &'static str {
         Owner::ObjectStore => "store",
         Owner::Consumer => "consumer",
     }
+}
+
+fn configured_noun_phrase(outline: &Outline<'_>, target: &str) -> String {
+    let Some(ConfigTarget { cluster, stream, consumer }) = ConfigTarget::parse(target) else {
+        return String::new();
+    };
+    let name = match (consumer, BucketKind::from_stream_name(stream)) {
+        (Some(consumer), _) => format!("the consumer {consumer}"),
+        (None, Some(BucketKind::Bucket(name))) => format!("the bucket {name}"),
+        (None, Some(BucketKind::Store(name))) => format!("the object store {name}"),
+        (None, None) => stream.to_owned(),
+    };
+    if outline.regions.clusters.len() == 1 { name } else { format!("{name} in {cluster}") }
 }
 
 fn configured_addresses(outline: &Outline<'_>, target: &str) -> Vec<String> {

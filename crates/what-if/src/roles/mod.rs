@@ -220,6 +220,29 @@ impl Roles {
                 .collect(),
         }
     }
+
+    /// Prepares the roles of an input for `world`, which has had other faults than their own world.
+    pub(super) fn with_faults_of(mut self, world: &World, input: &Input) -> Self {
+        let mut affected = Self::new(world, input).affected;
+        for victim in self.victims.iter().filter(|it| !self.affected.contains(&it.name)) {
+            affected.remove(&victim.name);
+        }
+        self.affected = affected;
+        self
+    }
+
+    /// Returns the main role of the only server of a fault: "the leader of ORDERS".
+    pub(super) fn describe_victim(&self) -> Option<String> {
+        let [victim] = &self.victims[..] else { return None };
+        match victim.roles.first()? {
+            (Group::Stream(name), Role::Leader) => Some(format!("the leader of {name}")),
+            (Group::Stream(name), Role::Follower) => Some(format!("a follower of {name}")),
+            (Group::Consumer(_, name), Role::Leader) => {
+                Some(format!("the leader of the consumer {name}"))
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Returns whether a fault only sets a condition of a machine back to normal.

@@ -27,6 +27,11 @@ impl Playback {
         (history.start_position(), history.end_position())
     }
 
+    /// Returns whether a press or a typed command has yet to end.
+    pub(crate) fn has_running_script(&self) -> bool {
+        self.presses.is_running(&self.timeline) || self.timeline.console().is_running(self.world())
+    }
+
     /// Returns the lesson that is played.
     pub fn playthrough(&self) -> Option<&Playthrough> {
         self.lesson.playthrough()

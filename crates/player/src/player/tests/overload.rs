@@ -84,7 +84,7 @@ impl Page {
         let Self { player, what_if } = self;
         let mut stage = OnStage { player, reduced_motion: false };
         let result = call(what_if, &mut stage);
-        what_if.end_if_user_acted(&mut stage);
+        what_if.follow_user(&mut stage);
         assert_within_budget(meter.total() - before, what);
         result
     }

@@ -36,11 +36,9 @@ pub(super) fn redelivered(run: &SettledRun) -> Readings {
         let view = run.world.consumer(stream.cluster, stream.name, &log.name);
         let pending = view.iter().flat_map(unacked);
         match log.deliveries_from(0).map(|(_, it)| it.count).chain(pending).max() {
-            Some(most @ 3..) => RowValue::Text(format!(
-                "{} (delivered up to {}×)",
-                messages.format(),
-                grouped(most)
-            )),
+            Some(most @ 3..) if !matches!(messages, RowValue::AtLeast(_)) => {
+                RowValue::Remarked(messages.count(), format!("delivered up to {}×", grouped(most)))
+            }
             _ => messages,
         }
     })

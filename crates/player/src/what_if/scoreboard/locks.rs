@@ -5,13 +5,16 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::Job;
-use windtunnel_engine::kernel::Span;
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{HistoryPoint, PublishOutcome, StreamKey, TrackedMessage};
 
 use super::reading::{Measured, Readings, RowSubject, RowValue, sums};
 use super::times::WAIT_RESOLUTION;
 use crate::what_if::settled::SettledRun;
+
+/// The value of a lock that has had only one owner.
+pub(super) const NO_TAKEOVER: &str = "no takeover";
 
 /// The history of a key that serves as a lock.
 #[derive(Debug)]
@@ -20,8 +23,8 @@ pub(super) struct Lock {
     pub(super) stream: StreamKey,
     first_owner: Arc<str>,
     last_owner: Arc<str>,
-    /// The time from the last write of the first owner to the first write of the next.
-    takeover: Option<Span>,
+    /// The times of the last write of the first owner, and of the first write of the next.
+    takeover: Option<(Time, Time)>,
 }
 
 /// A write of an elector.
@@ -54,7 +57,7 @@ pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
             first_owner: Arc::clone(first.app),
             last_owner: Arc::clone(last.app),
             takeover: handover
-                .map(|(old, new)| new.message.published.at.since(old.message.published.at)),
+                .map(|(old, new)| (old.message.published.at, new.message.published.at)),
         });
     }
     locks
@@ -70,13 +73,14 @@ pub(super) fn last_owners(run: &SettledRun) -> Readings {
 
 pub(super) fn takeovers(run: &SettledRun) -> Readings {
     read_locks(run, |lock| match lock.takeover {
-        Some(length) => RowValue::Time(Measured {
-            length,
+        Some((from, to)) => RowValue::Time(Measured {
+            length: to.since(from),
+            from: Some(from),
             resolution: WAIT_RESOLUTION,
             is_open: false,
             at: None,
         }),
-        None => RowValue::Text("no takeover".to_owned()),
+        None => RowValue::Text(NO_TAKEOVER.to_owned()),
     })
 }
 

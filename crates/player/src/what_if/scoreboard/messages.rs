@@ -9,7 +9,6 @@ use windtunnel_engine::world::results::{
     Count, HistoryPoint, RemovalCause, StreamKey, TrackedMessage,
 };
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_text::grouped;
 
 use super::locks;
 use super::reading::{Readings, RowSubject, RowValue, sums};
@@ -53,16 +52,8 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     if is_routine { without_stores(without_locks(run, readings)) } else { readings }
 }
 
-/// Returns the moment at which a count of damage last grew.
-pub(super) fn last_grew(run: &SettledRun, count: Count) -> Option<HistoryPoint> {
-    match count {
-        // Its entries have the moments of their acks.
-        Count::Diverged => None,
-        _ if Count::HARM.contains(&count) => {
-            run.world.harms().filter(|harm| harm.kind.count == count).map(|harm| harm.grew).max()
-        }
-        _ => run.results.entries(count).map(|entry| entry.moment).max(),
-    }
+pub(super) fn last_rejection(run: &SettledRun) -> Option<HistoryPoint> {
+    run.results.entries(Count::Rejected).map(|entry| entry.moment).max()
 }
 
 /// Returns the unanswered messages, with the number of those that were stored anyway.
@@ -72,7 +63,7 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
     for (subject, value) in &mut readings {
         if let RowValue::Count(count @ 1..) = *value {
             let stored = stored.get(subject).unwrap_or(&RowValue::Count(0)).format();
-            *value = RowValue::Text(format!("{} ({stored} stored anyway)", grouped(count)));
+            *value = RowValue::Remarked(count, format!("{stored} stored anyway"));
         }
     }
     readings

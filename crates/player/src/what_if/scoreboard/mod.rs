@@ -1,9 +1,11 @@
 //! The scoreboard: the numbers of two settled runs, side by side.
 //!
-//! It draws no conclusion. Each row of [`rows::ROWS`] measures one run without knowing the other, and the
-//! only decision here is which rows to show.
+//! Each row of [`rows::ROWS`] measures one run without knowing the other. This file decides which rows the
+//! table shows, `findings` ranks their differences, and the `verdict` tells the first one.
 
+mod causes;
 mod consumers;
+mod findings;
 mod locks;
 mod messages;
 mod names;
@@ -14,20 +16,21 @@ mod rows;
 mod tests;
 mod times;
 mod unfinished;
+mod verdict;
+mod wording;
 
 use std::collections::BTreeSet;
-
-use windtunnel_engine::world::results::HistoryPoint;
 
 use super::settled::SettledRun;
 use names::Names;
 use reading::{Readings, RowSubject, RowValue};
 use rows::{Group, ROWS, Row};
 
+pub(super) use verdict::Verdict;
+pub use verdict::{Mark, MarkTone};
+
 /// The label of the row that takes the place of all rows of damage if there is none.
 const NO_DAMAGE: &str = "Lost, missed or stored twice";
-/// The number of rows after which a presentation folds the rest.
-const ROWS_IN_PRESENTATION: usize = 5;
 
 /// The comparison of an original and a changed run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,8 +50,6 @@ pub struct ScoreRow {
     pub cells: [ScoreCell; 2],
     /// True if someone could tell the two values apart.
     pub differs: bool,
-    /// True if a presentation shows it only on request.
-    pub is_folded_in_presentation: bool,
 }
 
 /// The value of a row in one run.
@@ -86,7 +87,6 @@ impl Scoreboard {
                 subject: None,
                 cells: [zero.clone(), zero],
                 differs: false,
-                is_folded_in_presentation: false,
             });
         }
         Self { rows }
@@ -96,18 +96,6 @@ impl Scoreboard {
     pub fn has_difference(&self) -> bool {
         self.rows.iter().any(|row| row.differs)
     }
-}
-
-/// Returns the moment at which `run` last suffered a kind of damage that `other` has none of. Of several
-/// kinds, the first row counts. Returns none if only `other` ends in an outage: it may have been spared the
-/// damage only because it has stopped, and would look like the better run.
-pub(super) fn last_damage(run: &SettledRun, other: &SettledRun) -> Option<HistoryPoint> {
-    if rows_of(Group::Outage).any(|row| suffers(other, row) && !suffers(run, row)) {
-        return None;
-    }
-    rows_of(Group::Damage)
-        .filter(|row| suffers(run, row) && !suffers(other, row))
-        .find_map(|row| (row.last_grew)(run))
 }
 
 /// Returns each kind of damage that has grown from one moment of a run to a later one.
@@ -147,8 +135,7 @@ fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names
         let values = readings.each_ref().map(|run| run.get(subject).unwrap_or(&row.absent));
         let [original, changed] = values;
         let differs = original.differs_from(changed);
-        let is_trouble = row.group != Group::Other;
-        let is_equal_trouble = is_trouble && !original.is_zero();
+        let is_equal_trouble = row.group != Group::Other && !original.is_zero();
         if !differs && !is_equal_trouble {
             continue;
         }
@@ -162,7 +149,6 @@ fn add_rows(rows: &mut Vec<ScoreRow>, row: &Row, readings: &[Readings; 2], names
             subject: names.name(subject),
             cells: values.map(cell),
             differs,
-            is_folded_in_presentation: !is_trouble && rows.len() >= ROWS_IN_PRESENTATION,
         });
     }
 }

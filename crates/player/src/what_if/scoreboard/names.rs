@@ -42,6 +42,18 @@ impl<'a> Names<'a> {
         }
     }
 
+    /// Returns the name of a subject for a sentence, which needs one even if there is no other such thing.
+    pub(super) fn full_name(&self, subject: &RowSubject) -> String {
+        match subject {
+            RowSubject::Stream(key) => self.stream(key).unwrap_or_else(|| key.name.to_string()),
+            RowSubject::Consumer { name, .. } => {
+                format!("the consumer {}", self.name(subject).unwrap_or_else(|| name.to_string()))
+            }
+            RowSubject::Read { app, name } => format!("{app}'s read of {name}"),
+            RowSubject::App(_) | RowSubject::Run => self.name(subject).unwrap_or_default(),
+        }
+    }
+
     fn stream(&self, key: &StreamKey) -> Option<String> {
         if self.streams.iter().eq([key]) {
             return None;

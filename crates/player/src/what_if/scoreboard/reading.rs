@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::ConsumerView;
+use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::{ConsumerView, World};
+use windtunnel_query::Entity;
 use windtunnel_query::format::spoken;
 use windtunnel_text::grouped;
 
@@ -37,6 +38,8 @@ pub(super) enum RowValue {
     Count(u64),
     /// A count from a record that has forgotten old messages.
     AtLeast(u64),
+    /// A count with a remark: "1 (1 stored anyway)".
+    Remarked(u64, String),
     Time(Measured),
     Text(String),
     /// The run has nothing to measure.
@@ -47,6 +50,8 @@ pub(super) enum RowValue {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Measured {
     pub(super) length: Span,
+    /// Its beginning, if it is one stretch of the run.
+    pub(super) from: Option<Time>,
     /// The least difference that a user could notice. A difference below a tenth of `length` is ignored too.
     pub(super) resolution: Span,
     /// True if it may have gone on after the end of the measurement.
@@ -60,6 +65,23 @@ impl RowSubject {
         let stream = StreamKey { jetstream: view.jetstream, name: Arc::clone(view.stream) };
         Self::Consumer { stream, name: Arc::clone(view.name) }
     }
+
+    /// Returns the thing on the stage, if a world has it.
+    pub(super) fn entity(&self, world: &World) -> Option<Entity> {
+        match self {
+            Self::Stream(key) => {
+                let cluster = world.stream_by_key(key)?.cluster;
+                Some(Entity::Stream { cluster, name: Arc::clone(&key.name) })
+            }
+            Self::Consumer { stream, name } => {
+                let cluster = world.stream_by_key(stream)?.cluster;
+                world.consumer(cluster, &stream.name, name)?;
+                Some(Entity::consumer(cluster, &stream.name, name))
+            }
+            Self::App(app) | Self::Read { app, .. } => world.process(app).map(Entity::App),
+            Self::Run => None,
+        }
+    }
 }
 
 impl Measured {
@@ -69,7 +91,7 @@ impl Measured {
     }
 
     /// Returns whether it is certainly and noticeably longer than another time.
-    fn exceeds(&self, other: &Self) -> bool {
+    pub(super) fn exceeds(&self, other: &Self) -> bool {
         let least = self.resolution.0.max(self.length.0 / 10);
         !other.is_open
             && self.length.0.saturating_sub(other.length.0) >= least
@@ -85,7 +107,7 @@ impl RowValue {
     /// Returns its number, or zero if it is no count.
     pub(super) const fn count(&self) -> u64 {
         match self {
-            Self::Count(count) | Self::AtLeast(count) => *count,
+            Self::Count(count) | Self::AtLeast(count) | Self::Remarked(count, _) => *count,
             _ => 0,
         }
     }
@@ -114,6 +136,7 @@ impl RowValue {
             Self::Flag(false) => "no".to_owned(),
             Self::Count(count) => grouped(*count),
             Self::AtLeast(count) => format!("at least {}", grouped(*count)),
+            Self::Remarked(count, remark) => format!("{} ({remark})", grouped(*count)),
             Self::Time(time) if time.length == Span::ZERO => "0 s".to_owned(),
             Self::Time(time) if time.is_open => format!("at least {}", spoken(time.length)),
             Self::Time(time) => spoken(time.length),
@@ -131,6 +154,11 @@ pub(super) fn sums(numbers: impl IntoIterator<Item = (RowSubject, u64)>) -> Read
         *sum = sum.saturating_add(number);
     }
     sums.into_iter().map(|(subject, sum)| (subject, RowValue::Count(sum))).collect()
+}
+
+/// Returns the sum of the counts of all subjects.
+pub(super) fn total(readings: &Readings) -> u64 {
+    readings.values().fold(0, |sum, value| sum.saturating_add(value.count()))
 }
 
 /// Returns "yes" for each subject.

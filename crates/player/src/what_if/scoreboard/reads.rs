@@ -1,4 +1,4 @@
-//! The rows for the answers to the user's own reads: fetches, gets and histories.
+//! The rows for the answers to the user's own requests: failures, fetches, gets and histories.
 
 use std::collections::BTreeMap;
 
@@ -6,14 +6,28 @@ use windtunnel_engine::client::kv::{KvEntry, KvError, KvResult, OpKind, Operatio
 use windtunnel_engine::client::object::ObjectResult;
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::results::HistoryPoint;
 use windtunnel_query::format::size;
 use windtunnel_text::count;
+use windtunnel_what_if::failed_requests;
 
-use super::reading::{Readings, RowSubject, RowValue};
+use super::reading::{Readings, RowSubject, RowValue, sums};
 use crate::what_if::settled::SettledRun;
 
 /// The number of the latest answers that a cell lists, and of the messages that an answer names.
 const MAX_LISTED: usize = 3;
+
+pub(super) fn failures(run: &SettledRun) -> Readings {
+    let apps = failed_requests(&run.world).into_iter().map(|(app, _)| run.world.name(app));
+    sums(apps.map(|app| (RowSubject::App(app.into()), 1)))
+}
+
+/// Returns the moment just after the last failed request was made.
+pub(super) fn last_failure(run: &SettledRun) -> Option<HistoryPoint> {
+    let at = failed_requests(&run.world).into_iter().map(|(_, at)| at).max()?;
+    let input = run.source.run.inputs.iter().rfind(|logged| logged.at == at)?;
+    Some(HistoryPoint { at, position: input.position + 1 })
+}
 
 pub(super) fn fetches(run: &SettledRun) -> Readings {
     answers(run, |call, _| match call {

@@ -6,9 +6,9 @@ use windtunnel_engine::kernel::{Span, block_on};
 use windtunnel_engine::world::results::Count;
 use windtunnel_lesson::{Autoplay, Lesson};
 
+use super::Scoreboard;
 use super::reading::{Measured, RowValue};
 use super::rows::{Group, ROWS};
-use super::{ROWS_IN_PRESENTATION, Scoreboard};
 use crate::what_if::settled::SettledRun;
 use crate::what_if::source::RunSource;
 
@@ -25,7 +25,13 @@ fn settled(name: &str) -> SettledRun {
 
 fn time(millis: u64, is_open: bool) -> RowValue {
     let resolution = Span::millis(500);
-    RowValue::Time(Measured { length: Span::millis(millis), resolution, is_open, at: None })
+    RowValue::Time(Measured {
+        length: Span::millis(millis),
+        from: None,
+        resolution,
+        is_open,
+        at: None,
+    })
 }
 
 #[test]
@@ -65,19 +71,9 @@ fn the_rows_of_a_count_add_up_to_its_number_in_the_results() {
 }
 
 #[test]
-fn equal_damage_is_shown_and_a_presentation_folds_only_other_rows() {
-    let [full, queues] = ["full-stream", "one-ack-two-queues"].map(settled);
+fn equal_damage_is_shown() {
+    let queues = settled("one-ack-two-queues");
     let same = Scoreboard::new([&queues, &queues]);
     assert!(!same.has_difference());
     assert_eq!(same.rows.iter().map(|row| row.label).collect::<Vec<_>>(), [Count::Undone.label()]);
-
-    let rows = Scoreboard::new([&full, &queues]).rows;
-    assert!(rows.len() > ROWS_IN_PRESENTATION);
-    for (index, row) in rows.iter().enumerate() {
-        let group = ROWS.iter().find(|it| it.label == row.label).unwrap().group;
-        assert_eq!(
-            row.is_folded_in_presentation,
-            index >= ROWS_IN_PRESENTATION && group == Group::Other
-        );
-    }
 }

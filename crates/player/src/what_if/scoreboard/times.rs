@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::results::{Count, Downtime, StreamKey};
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::results::{Count, Downtime, HistoryPoint, StreamKey};
 
 use super::reading::{Measured, Readings, RowSubject, RowValue, flags};
 use crate::what_if::settled::SettledRun;
@@ -25,6 +25,11 @@ pub(super) fn without_majority(run: &SettledRun) -> Readings {
     flags(run.lost_majorities.iter().cloned().map(RowSubject::Stream))
 }
 
+/// Returns the moment at which the longest time without a leader began.
+pub(super) fn longest_leader_loss(run: &SettledRun) -> Option<HistoryPoint> {
+    run.results.periods(Downtime::NoLeader).first().map(|gap| gap.from)
+}
+
 pub(super) fn failed_publishes(run: &SettledRun) -> Readings {
     longest_outage(run, Downtime::FailedPublishes)
 }
@@ -43,6 +48,7 @@ fn longest_outage(run: &SettledRun, measure: Downtime) -> Readings {
     });
     let time = Measured {
         length: run.results.longest(measure),
+        from: longest.map(|period| period.from.at),
         resolution: WAIT_RESOLUTION,
         is_open: longest.is_some_and(|period| !period.is_over),
         at,
@@ -52,13 +58,18 @@ fn longest_outage(run: &SettledRun, measure: Downtime) -> Readings {
 
 /// Returns the longest time from a publish until a consumer's client had finished the message.
 pub(super) fn until_done(run: &SettledRun) -> Readings {
-    let longest = run.messages().flat_map(|message| message.waits()).max();
+    let longest = run
+        .messages()
+        .filter_map(|it| Some((it.waits().into_iter().max()?, Some(it.published.at))))
+        .max();
     reading(longest, WAIT_RESOLUTION, run.has_forgotten_messages())
 }
 
 pub(super) fn until_given_up(run: &SettledRun) -> Readings {
     let given_up = run.results.entries(Count::GivenUp);
-    let longest = given_up.map(|it| it.moment.at.since(it.message.published.at)).max();
+    let longest = given_up
+        .map(|it| (it.moment.at.since(it.message.published.at), Some(it.message.published.at)))
+        .max();
     reading(longest, WAIT_RESOLUTION, run.has_forgotten_messages())
 }
 
@@ -71,11 +82,12 @@ pub(super) fn usual_publish(run: &SettledRun) -> Readings {
     let mut times: Vec<Span> = acked.map(|it| it.answered.at.since(it.published.at)).collect();
     times.sort_unstable();
     let median = times.get(times.len().saturating_sub(1) / 2).copied();
-    reading(median, PUBLISH_RESOLUTION, false)
+    reading(median.map(|length| (length, None)), PUBLISH_RESOLUTION, false)
 }
 
-fn reading(length: Option<Span>, resolution: Span, is_open: bool) -> Readings {
-    let Some(length) = length else { return Readings::new() };
-    let time = Measured { length, resolution, is_open, at: None };
+/// Returns the reading of a length of time, which may come with its beginning.
+fn reading(time: Option<(Span, Option<Time>)>, resolution: Span, is_open: bool) -> Readings {
+    let Some((length, from)) = time else { return Readings::new() };
+    let time = Measured { length, from, resolution, is_open, at: None };
     Readings::from([(RowSubject::Run, RowValue::Time(time))])
 }

@@ -1,5 +1,7 @@
 //! The rows for what has stopped, or is still unfinished, when a run has settled.
 
+use std::collections::BTreeSet;
+
 use windtunnel_engine::client::{Activity, Behaviour};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::AckPolicy;
@@ -16,6 +18,17 @@ const MANY_DELIVERIES: u64 = 3;
 
 pub(super) fn programs(run: &SettledRun) -> Readings {
     flags(run.running_program.map(|program| app(&run.world, program)))
+}
+
+/// Returns the streams that have had messages and have no replica left, although no one has deleted them.
+pub(super) fn gone_streams(run: &SettledRun) -> Readings {
+    let places = run.messages().flat_map(|message| &message.placements);
+    let mut streams: BTreeSet<&StreamKey> = places.map(|place| &place.stream).collect();
+    streams.retain(|stream| {
+        run.world.stream_log(stream).is_some_and(|log| log.deletion.is_none())
+            && run.world.stream_by_key(stream).is_none()
+    });
+    flags(streams.into_iter().cloned().map(RowSubject::Stream))
 }
 
 /// Returns the streams that have no running leader with a majority.

@@ -1,0 +1,88 @@
+//! The reasons for the values of rows, as far as the record of a run has them.
+
+use windtunnel_captions::Story;
+use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::nats::api::Storage;
+use windtunnel_engine::world::Outage;
+use windtunnel_engine::world::results::{Count, Harm, PublishOutcome};
+use windtunnel_text::{grouped, list};
+
+use super::messages;
+use super::reading::{RowSubject, total};
+use crate::what_if::settled::SettledRun;
+
+/// Returns the caption that tells of a kind of harm.
+pub(super) fn harm(run: &SettledRun, count: Count) -> Option<String> {
+    let harms: Vec<&Harm> = run.world.harms().filter(|harm| harm.kind.count == count).collect();
+    Some(Story::for_harm(&run.world, &harms)?.caption.text())
+}
+
+/// Explains messages that are stored twice, if each was published again for lack of an ack.
+pub(super) fn retry(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let mut messages = run.results.entries(Count::StoredTwice).map(|entry| entry.message);
+    if !messages.all(|it| it.tries > 1 && !it.earlier_outcomes.is_empty()) {
+        return None;
+    }
+    Some(
+        "The sender got no ack and tried again, and the stream took the retry for a new message."
+            .to_owned(),
+    )
+}
+
+/// Quotes the error of the last rejected publish.
+pub(super) fn rejection(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let entry = run.results.entries(Count::Rejected).next()?;
+    let PublishOutcome::Rejected(error) = &entry.message.outcome else { return None };
+    Some(format!("The sender gets the error “{error}”."))
+}
+
+/// Says what has become of the messages that no ack has confirmed.
+pub(super) fn unconfirmed(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let mut parts = Vec::new();
+    for (number, state) in [
+        (total(&messages::by_stream(run, Count::Rejected)), "rejected"),
+        (total(&messages::unanswered(run)), "left without an answer"),
+        (
+            total(&messages::never_sent(run)),
+            "never sent, because the sender is blocked or has given up",
+        ),
+    ] {
+        if number > 0 {
+            parts.push(format!(
+                "{} {} {state}",
+                grouped(number),
+                if number == 1 { "is" } else { "are" }
+            ));
+        }
+    }
+    if parts.is_empty() { None } else { Some(format!("{}.", list(&parts))) }
+}
+
+/// Says why a stream has no leader.
+pub(super) fn stopped_stream(run: &SettledRun, subject: &RowSubject) -> Option<String> {
+    let RowSubject::Stream(key) = subject else { return None };
+    let stream = run.world.stream_by_key(key)?;
+    Some(match run.world.stream_outage(&stream)? {
+        Outage::NoQuorum { servers: 1, .. } => "Its only server is not running.".to_owned(),
+        Outage::NoQuorum { servers, absent, .. } => format!(
+            "It needs {} of its {servers} servers to run, and has {}.",
+            servers / 2 + 1,
+            servers.saturating_sub(absent.len())
+        ),
+        Outage::LinkDown { .. } => "Its servers cannot reach each other.".to_owned(),
+        Outage::Electing { .. } => {
+            // The vote of a member that has lost its log counts only if all members vote.
+            let emptied = stream.replicas.iter().find(|it| {
+                it.state == ProcState::Up && it.raft.is_some_and(|raft| raft.last_index() == 0)
+            })?;
+            let place =
+                if stream.config()?.storage == Storage::Memory { "in memory" } else { "on disk" };
+            format!(
+                "{} is back, but has lost what it had {place}. So no leader can be elected until all \
+                 servers are back.",
+                run.world.short_name(emptied.server)
+            )
+        }
+        _ => return None,
+    })
+}

@@ -1,0 +1,270 @@
+//! The answer to a what-if that no author has prepared: the most important difference as a fact with both
+//! values, its cause, and the moment and the place at which it can be seen. It gives no advice.
+
+use windtunnel_captions::{harmed_stream, noun};
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::results::Downtime;
+use windtunnel_query::Entity;
+use windtunnel_query::format::spoken;
+
+use super::Scoreboard;
+use super::findings::{CHANGED, Finding, Findings, have_unequal_elections};
+use super::names::Names;
+use super::reading::{RowSubject, RowValue};
+use super::rows::ROWS;
+use super::wording::{Nouns, Rank, Wording};
+use crate::what_if::settled::SettledRun;
+
+const NO_DIFFERENCE: &str = "Nothing that we count differs.";
+const ONLY_ELECTIONS: &str =
+    "Nothing that we count differs, apart from some seconds around an election.";
+const ONLY_DETAILS: &str = "The totals are the same. Only details differ, which Numbers lists.";
+const CHANCE: &str = "The elections took different times, which is partly chance.";
+const PROGRAM_RUNS: &str = "A program is still running, so the counts can change.";
+/// The time after an event at which both runs are shown, so that the other run has had its answer too.
+const TIME_AFTER_EVENT: Span = Span::millis(300);
+
+/// The answer for two settled runs. Each array has the original first.
+#[derive(Debug)]
+pub(in crate::what_if) struct Verdict {
+    /// The most important difference.
+    pub(in crate::what_if) sentence: String,
+    /// Its cause, and the facts without which it would mislead.
+    pub(in crate::what_if) details: Vec<String>,
+    pub(in crate::what_if) marks: Option<[Mark; 2]>,
+    /// The things at which the difference can be seen.
+    pub(in crate::what_if) marked: [Option<Entity>; 2],
+    /// The moment that shows the difference; none if the ends of the runs do.
+    pub(in crate::what_if) sight: Option<Sight>,
+}
+
+/// The value of one run, on its picture.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Mark {
+    /// The value in a few words: "3 lost".
+    pub text: String,
+    /// Whether that is trouble.
+    pub tone: MarkTone,
+}
+
+/// The meaning of a marked value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MarkTone {
+    /// The run has damage, or is the worse one.
+    Bad,
+    /// The run has none of the other's trouble.
+    Good,
+    /// Neither.
+    Plain,
+}
+
+/// A moment of two runs.
+#[derive(Debug)]
+pub(in crate::what_if) struct Sight {
+    /// The moment in words: "Both runs just after the rejection".
+    pub(in crate::what_if) words: String,
+    /// For each run, the time, and a position at which it stops if that comes first.
+    pub(in crate::what_if) ends: [(Time, u64); 2],
+}
+
+impl Verdict {
+    /// Compares two runs. `refusal` is the sentence for a changed configuration that the server rejects.
+    pub(in crate::what_if) fn new(
+        runs: [&SettledRun; 2],
+        scoreboard: &Scoreboard,
+        refusal: Option<String>,
+    ) -> Self {
+        let Findings { mut differences, shared } = Findings::new(runs);
+        let writer =
+            Writer { runs, names: Names::new(runs.map(|run| &run.world)), noun: shared_noun(runs) };
+        let mut sentences = Vec::new();
+        if let Some(refusal) = refusal {
+            // What a run is spared because it lacks a stream or a consumer is no benefit.
+            differences.retain(|finding| finding.worse == Some(CHANGED));
+            sentences.push(refusal);
+        }
+        let main = differences.first();
+        if let Some(main) = main {
+            sentences.push(writer.sentence(main));
+            sentences.extend(writer.cause(main));
+            sentences.extend(writer.trade_off(main, &differences));
+        } else if sentences.is_empty() {
+            sentences.push(without_finding(runs, scoreboard).to_owned());
+        }
+        if let Some(shared) = &shared
+            && main.is_none_or(|main| main.rank > Rank::Duplicate)
+        {
+            sentences.push(format!("In both runs, {}.", writer.clause(shared)));
+        }
+        let is_timed = |it: &Finding| !matches!(it.rank, Rank::Loss | Rank::Stop | Rank::Detail);
+        if main.is_some_and(is_timed) && have_short_unequal_elections(runs) {
+            sentences.push(CHANCE.to_owned());
+        }
+        if runs.iter().any(|run| run.running_program.is_some()) {
+            sentences.push(PROGRAM_RUNS.to_owned());
+        }
+        let shown = main.or(shared.as_ref());
+        Self {
+            sentence: sentences.remove(0),
+            details: sentences,
+            marks: shown.map(|finding| [0, CHANGED].map(|run| writer.mark(finding, run))),
+            marked: [0, CHANGED].map(|run| marked_entity(shown?, runs, run)),
+            sight: main.and_then(|finding| sight(finding, runs)),
+        }
+    }
+}
+
+/// Puts findings into words.
+struct Writer<'a> {
+    runs: [&'a SettledRun; 2],
+    names: Names<'a>,
+    noun: &'static str,
+}
+
+impl Writer<'_> {
+    fn with_nouns(
+        &self,
+        finding: &Finding,
+        write: impl FnOnce(Wording, Nouns<'_>) -> String,
+    ) -> String {
+        let subject = self.names.full_name(&finding.subject);
+        write(finding.row.wording, Nouns { message: self.noun, subject: &subject })
+    }
+
+    fn sentence(&self, finding: &Finding) -> String {
+        self.with_nouns(finding, |words, nouns| words.sentence(&finding.values, nouns, true))
+    }
+
+    fn clause(&self, finding: &Finding) -> String {
+        self.with_nouns(finding, |words, nouns| words.clause(&finding.values[0], nouns, false))
+    }
+
+    fn cause(&self, finding: &Finding) -> Option<String> {
+        let worse = finding.worse?;
+        let cause = (finding.row.cause)(self.runs[worse], &finding.subject)?;
+        Some(if worse == CHANGED { cause } else { format!("As it ran: {cause}") })
+    }
+
+    /// Returns the most important difference that speaks for the other run than `main` does.
+    fn trade_off(&self, main: &Finding, differences: &[Finding]) -> Option<String> {
+        let other_run = Some(1 - main.worse?);
+        // Times cannot be weighed against each other if the runs have done different amounts of work.
+        let has_same_work = differences.iter().all(|it| it.rank != Rank::Work);
+        let mut opposite = differences
+            .iter()
+            .filter(|it| it.worse == other_run && (has_same_work || it.rank <= Rank::Work));
+        let first = opposite.next()?;
+        let but =
+            self.with_nouns(first, |words, nouns| words.sentence(&first.values, nouns, false));
+        // One rejection can make a sender give up, and then it is the smaller part of the cost.
+        match opposite.find(|it| matches!(it.row.wording, Wording::Achieved(_))) {
+            Some(work) if first.rank == Rank::Rejection && gap(work) > gap(first) => {
+                Some(format!("But {but} {}", self.sentence(work)))
+            }
+            _ => Some(format!("But {but}")),
+        }
+    }
+
+    fn mark(&self, finding: &Finding, run: usize) -> Mark {
+        let value = &finding.values[run];
+        let is_none =
+            value.is_zero() || matches!(value, RowValue::Time(it) if it.length == Span::ZERO);
+        let tone = if finding.worse == Some(run) || (finding.rank <= Rank::Rejection && !is_none) {
+            MarkTone::Bad
+        } else if finding.worse.is_some() && is_none {
+            MarkTone::Good
+        } else {
+            MarkTone::Plain
+        };
+        Mark { text: self.with_nouns(finding, |words, nouns| words.plate(value, nouns)), tone }
+    }
+}
+
+/// Returns the number by which the counts of a finding differ.
+const fn gap(finding: &Finding) -> u64 {
+    finding.values[0].count().abs_diff(finding.values[CHANGED].count())
+}
+
+/// Returns the word that fits all messages of both runs: "order", or else "message".
+fn shared_noun(runs: [&SettledRun; 2]) -> &'static str {
+    let mut nouns = runs.into_iter().flat_map(|run| run.messages()).map(|it| noun(&it.subject));
+    match nouns.next() {
+        Some(first) if nouns.all(|other| other == first) => first,
+        _ => "message",
+    }
+}
+
+/// Returns whether each run has waited for a leader no longer than an election takes, but not equally long.
+fn have_short_unequal_elections(runs: [&SettledRun; 2]) -> bool {
+    let is_election = |run: &&SettledRun| {
+        let gap = run.results.periods(Downtime::NoLeader).first();
+        run.lost_majorities.is_empty()
+            && gap.is_some_and(|gap| gap.is_over && gap.length() >= Span::secs(1))
+    };
+    have_unequal_elections(runs) && runs.iter().all(is_election)
+}
+
+/// Returns the sentence for two runs that differ in nothing that deserves a headline.
+fn without_finding(runs: [&SettledRun; 2], scoreboard: &Scoreboard) -> &'static str {
+    if !scoreboard.has_difference() {
+        return NO_DIFFERENCE;
+    }
+    let is_time = |label: &str| {
+        ROWS.iter().any(|row| row.label == label && matches!(row.wording, Wording::Time(_)))
+    };
+    let [original, changed] = runs.map(|run| run.results.longest(Downtime::NoLeader));
+    let differs_only_in_times =
+        scoreboard.rows.iter().all(|row| !row.differs || is_time(row.label));
+    let has_lasting_gap =
+        |run: &&SettledRun| run.results.periods(Downtime::NoLeader).iter().any(|gap| !gap.is_over);
+    if differs_only_in_times && original != changed && !runs.iter().any(has_lasting_gap) {
+        ONLY_ELECTIONS
+    } else {
+        ONLY_DETAILS
+    }
+}
+
+/// Returns the thing in the picture of a run at which a finding can be seen.
+fn marked_entity(finding: &Finding, runs: [&SettledRun; 2], run: usize) -> Option<Entity> {
+    let world = &runs[run].world;
+    let worse = finding.worse.unwrap_or(CHANGED);
+    let subject = finding.values[worse].measured_at().unwrap_or(&finding.subject);
+    if *subject != RowSubject::Run {
+        return subject.entity(world);
+    }
+    if let Some(harm) =
+        runs[worse].world.harms().find(|it| it.kind.count.label() == finding.row.label)
+    {
+        return Some(harmed_stream(world, &harm.kind.stream));
+    }
+    match &world.streams()[..] {
+        [only] => RowSubject::Stream(only.key()).entity(world),
+        _ => None,
+    }
+}
+
+/// Returns the moment at which a difference can be seen, unless that is the end. Harm stays in the picture,
+/// and only at the end has the better run recovered from the faults that both have had.
+fn sight(finding: &Finding, runs: [&SettledRun; 2]) -> Option<Sight> {
+    let worse = finding.worse?;
+    if let (Wording::Time(words), [RowValue::Time(original), RowValue::Time(changed)]) =
+        (finding.row.wording, &finding.values)
+    {
+        // Halfway between the two lengths, the wait is over in one run only.
+        let offset = Span(original.length.0.midpoint(changed.length.0));
+        let worse_from = [original, changed][worse].from?;
+        return Some(Sight {
+            words: format!("Both runs {} after {}", spoken(offset), words.beginning),
+            ends: [original, changed].map(|it| (it.from.unwrap_or(worse_from) + offset, u64::MAX)),
+        });
+    }
+    let event = finding.row.event?;
+    let point = (event.find)(runs[worse])?;
+    let mut ends = [(point.at + TIME_AFTER_EVENT, u64::MAX); 2];
+    // The next action may remove what there is to see.
+    let inputs = &runs[worse].source.run.inputs;
+    if let Some(next) = inputs.iter().find(|it| it.position >= point.position) {
+        ends[worse] = (ends[worse].0.min(next.at), next.position);
+    }
+    Some(Sight { words: format!("Both runs just after {}", event.words), ends })
+}

@@ -1,0 +1,100 @@
+//! The second part of a question: "and then the leader dies". The user acts in either run of a comparison.
+//! Their actions are appended to the original, by role, and repeating that gives them to the changed run too.
+
+use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, Span, Time};
+use windtunnel_engine::world::{Input, World};
+
+use super::changes::Configured;
+use super::roles::{Roles, ServerMapping};
+use super::run::RecordedRun;
+use super::script::check_applies;
+
+/// The time for which the run goes on after the last action, so that steady publishers meet its effects.
+const TIME_AFTER_SEQUEL: Span = Span::secs(10);
+
+/// Actions that the user has taken in one of two compared runs.
+#[derive(Debug)]
+pub struct Sequel {
+    /// The world just before the first action.
+    pub world: World,
+    /// The actions, with their places in the run of that world.
+    pub actions: Vec<LoggedInput<Input>>,
+    /// True if that is the changed run.
+    pub is_in_changed: bool,
+}
+
+impl Sequel {
+    /// Appends the actions to the original run, whose last world is `end`. The first one comes at the time
+    /// `begin`. Returns the longer run, and the time of its end.
+    ///
+    /// # Errors
+    /// Why an action has no counterpart in the original.
+    pub async fn append_to(
+        mut self,
+        original: &RecordedRun,
+        end: &World,
+        begin: Time,
+        meter: &Meter,
+    ) -> Result<(RecordedRun, Time), String> {
+        let mut world = end.clone();
+        let mut inputs = original.inputs.clone();
+        let mut mapping = ServerMapping::default();
+        let first_at = self.world.now();
+        for (index, LoggedInput { position, at, input }) in self.actions.iter().enumerate() {
+            if self.is_in_changed && is_configuration(input) {
+                return Err(
+                    "It would bring the settings of the changed run into the original.".to_owned()
+                );
+            }
+            while self.world.position() < *position && self.world.step() {
+                meter.pause().await;
+            }
+            self.world.idle_until(*at);
+            run_until(&mut world, begin + at.since(first_at), meter).await?;
+            let roles = Roles::new(&self.world, input).with_faults_of(&world, input);
+            self.world.apply_input(input);
+            let is_simultaneous = index > 0 && *at == first_at;
+            let in_original = |why: String| format!("In the original run, {why}.");
+            let translated = mapping.translate(&world, input, &roles, is_simultaneous);
+            let translated = with_stopped_server(&world, translated.map_err(in_original)?);
+            world.check(&translated).map_err(|why| in_original(why.to_string()))?;
+            inputs.push(LoggedInput::now(&world, translated.clone()));
+            world.apply_input(&translated);
+        }
+        let end_time = world.now() + TIME_AFTER_SEQUEL;
+        run_until(&mut world, end_time, meter).await?;
+        let run =
+            RecordedRun { topology: original.topology.clone(), inputs, end: world.position() };
+        run.check_size().map_err(|why| why.to_string())?;
+        Ok((run, end_time))
+    }
+}
+
+fn is_configuration(input: &Input) -> bool {
+    matches!(input, Input::Call { call, .. } if Configured::from_call(call).is_some())
+}
+
+/// If `input` restarts a server that runs in `world`, returns the restart of a stopped server of its cluster.
+/// The two runs may have lost different servers to the same fault.
+fn with_stopped_server(world: &World, input: Input) -> Input {
+    if let Input::Restart { process } = &input
+        && check_applies(world, &input).is_err()
+        && let Some(cluster) = process.split_once('/').and_then(|(name, _)| world.cluster_id(name))
+        && let Some(stopped) =
+            world.processes_of(cluster).find(|it| !world.is_up(*it) && !world.is_removed(*it))
+    {
+        return Input::Restart { process: world.name(stopped).to_owned() };
+    }
+    input
+}
+
+async fn run_until(world: &mut World, at: Time, meter: &Meter) -> Result<(), String> {
+    while world.next_at().is_some_and(|next| next <= at) && world.step() {
+        if world.memory() > World::MAX_MEMORY {
+            return Err("The run would exceed its memory limit.".to_owned());
+        }
+        meter.pause().await;
+    }
+    world.idle_until(at);
+    Ok(())
+}
