@@ -1,7 +1,7 @@
 //! Whether a mirror or a stream with sources would get a new message of its origins now.
 
 use windtunnel_diagnosis::cause::sourcing::SourcingCause;
-use windtunnel_diagnosis::{Cause, diagnose_source, diagnose_stream};
+use windtunnel_diagnosis::{Cause, diagnose_obstacle, diagnose_source, diagnose_stream};
 use windtunnel_engine::nats::api::StreamSource;
 use windtunnel_engine::world::{Obstacle, Outage, SourcingView, StreamView, World};
 
@@ -15,10 +15,29 @@ pub fn feed<'a>(
     origins: impl IntoIterator<Item = &'a StreamSource>,
 ) -> Answer {
     if let Some(outage) = world.stream_outage(copy) {
-        return Answer::new(during(&outage), diagnose_stream(world, copy));
+        let own = Answer::new(during(&outage), diagnose_stream(world, copy));
+        if own.state == Availability::Fails {
+            return own;
+        }
+        // A new leader does not help while an origin is out of reach.
+        return origins
+            .into_iter()
+            .find_map(|source| out_of_reach(world, copy, source))
+            .unwrap_or(own);
     }
     let answers = origins.into_iter().map(|source| from_origin(world, sourcings, copy, source));
     answers.max_by_key(|it| it.state).unwrap_or_else(|| Availability::Works.into())
+}
+
+/// Returns the failure that keeps a running replica of a copy from an origin, if there is one.
+fn out_of_reach(world: &World, copy: &StreamView<'_>, source: &StreamSource) -> Option<Answer> {
+    let replica = copy.replicas.iter().find(|it| world.is_up(it.server))?;
+    let cluster = world.origin_cluster(copy.cluster, source)?;
+    let obstacle = world.reach(replica.server, cluster, &source.name).err()?;
+    if matches!(&obstacle, Obstacle::Outage(outage) if during(outage) != Availability::Fails) {
+        return None;
+    }
+    Some(Answer::new(Availability::Fails, diagnose_obstacle(world, copy.cluster, obstacle)))
 }
 
 fn from_origin(
