@@ -68,8 +68,8 @@ pub(super) fn PlaygroundColumn(
                 </div>
                 <ControlList/>
                 <LiveChart/>
-                <StatusTable/>
                 <Show when=move || has_derived_table.get()><DesignButtons/></Show>
+                <StatusTable/>
             </div>
             <div class="playground__foot" hidden=is_typing><LastCallCard/></div>
             {replaced(move || way_on(player, playground.get()?.as_ref(), shows_ideas))}

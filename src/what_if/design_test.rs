@@ -23,6 +23,8 @@ pub(crate) fn DesignTestDialog(open: RwSignal<bool>) -> impl IntoView {
     let report = Memo::new(move |_| player.what_if.read().test.clone());
     let rows = Memo::new(move |_| report.read().rows.clone());
     let notes = Memo::new(move |_| report.read().notes.clone());
+    let findings = Memo::new(move |_| report.read().findings());
+    let finding = move |text| view! { <p class="damage">{named_phrase(player, text)}</p> };
     let busy = Memo::new(move |_| {
         let progress = report.read().progress.clone()?;
         Some(Busy { what: progress.what, done: Some(progress.percent as f64 / 100.0) })
@@ -74,6 +76,7 @@ pub(crate) fn DesignTestDialog(open: RwSignal<bool>) -> impl IntoView {
                     {move || phrase(if is_stopped.get() { "Continue" } else { "Stop" })}
                 </button>
             </p>
+            {replaced(move || findings.get().into_iter().map(finding).collect_view())}
             <div
                 class="design-test__rows"
                 role="group"

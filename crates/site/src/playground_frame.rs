@@ -32,10 +32,13 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
                         div .playground__text { h2 .playground__title { (playground.title) } (text) }
                         (controls.unwrap_or_default())
                         @if let Some(view) = &model.chart { (chart(view)) }
-                        @if let Some(view) = &model.status_table { (drawing(&status_table(view, None))) }
                         @if model.status_table.as_ref().is_some_and(|it| it.is_derived) {
-                            button type="button" .btn.test-design inert { "Test this design" }
+                            div .design-buttons inert {
+                                button type="button" .btn { "Test this design" }
+                                button type="button" .btn { "Export" }
+                            }
                         }
+                        @if let Some(view) = &model.status_table { (drawing(&status_table(view, None))) }
                     }
                     div .playground__foot {}
                     @if let Some(topic) = CourseTopic::of(&playground.file) {

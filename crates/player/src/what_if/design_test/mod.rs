@@ -18,6 +18,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::{Count, StreamKey};
 use windtunnel_what_if::RecordedRun;
 
 use super::model::WorkProgress;
@@ -168,7 +169,10 @@ async fn run_all(world: World, results: &RefCell<Results>, meter: &Meter) -> Res
                 let after = Box::pin(SettledRun::new(&added, world, &BTreeSet::new(), meter)).await;
                 let stops = report::stops(services, &log.tallies, world.topology().clusters.len());
                 let damage = new_damage(&before, &after);
-                let worst_hit = report::worst_hit(services, &log.tallies);
+                let newly_lost = |stream: &StreamKey| {
+                    lost(world, stream).saturating_sub(lost(&prepared.world, stream))
+                };
+                let worst_hit = report::worst_hit(services, &log.tallies, newly_lost);
                 let row = TestRow { label, detail, stops, damage, unreachable, worst_hit };
                 results.borrow_mut().rows.push((Arc::new(row), after.source));
             }
@@ -177,6 +181,12 @@ async fn run_all(world: World, results: &RefCell<Results>, meter: &Meter) -> Res
         results.borrow_mut().done += 1;
     }
     Ok(())
+}
+
+/// Returns the number of acknowledged messages that a stream has lost, whether a copy has them or not.
+fn lost(world: &World, stream: &StreamKey) -> u64 {
+    let own = world.harmed_streams().filter(|(key, _)| *key == stream);
+    own.map(|(_, harm)| harm.count(Count::Lost) + harm.count(Count::LostButCopied)).sum()
 }
 
 /// Returns the part of a subject's run that follows the user's.

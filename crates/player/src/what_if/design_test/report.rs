@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use windtunnel_engine::world::results::StreamKey;
 use windtunnel_text::{count, grouped, list};
 
 use super::run::{FAULT_ROUNDS, MAX_RECOVERY_ROUNDS, REPAIR_ROUND, Tally};
@@ -85,6 +86,24 @@ impl TestReport {
              the run waits up to {MAX_RECOVERY_ROUNDS} s more."
         )
     }
+
+    /// Returns the sentences that name the rows with harm, and those in which something did not recover. In
+    /// a long table, these rows would be easy to miss.
+    pub fn findings(&self) -> Vec<String> {
+        let sentence = |what: &str, has_it: fn(&TestRow) -> bool| {
+            let labels: Vec<&str> =
+                self.rows.iter().filter(|row| has_it(row)).map(|row| &*row.label).collect();
+            if labels.is_empty() {
+                return None;
+            }
+            Some(format!("{what} in {}: {}.", count(labels.len() as u64, "run"), labels.join("; ")))
+        };
+        let harm = sentence("Something was lost, missed or repeated", |row| !row.damage.is_empty());
+        let stuck = sentence("Something did not recover", |row| {
+            row.stops.iter().any(|group| group.ending == StopEnding::Never)
+        });
+        harm.into_iter().chain(stuck).collect()
+    }
 }
 
 impl TestRow {
@@ -136,11 +155,17 @@ fn writer(service: &Service) -> Option<&str> {
     }
 }
 
-/// Returns the stream with the longest stop, or else any.
-pub(super) fn worst_hit(services: &[Service], tallies: &[Tally]) -> Option<String> {
-    let of_streams = services.iter().zip(tallies).filter(|(service, _)| service.stream.is_some());
-    let (service, _) = of_streams.max_by_key(|(service, tally)| (tally.failures, service.kind))?;
-    service.stream.clone()
+/// Returns the stream that has lost the most, or else the one with the longest stop.
+pub(super) fn worst_hit(
+    services: &[Service],
+    tallies: &[Tally],
+    lost: impl Fn(&StreamKey) -> u64,
+) -> Option<String> {
+    let of_streams = services.iter().zip(tallies).filter_map(|(service, tally)| {
+        let (key, path) = service.stream.as_ref()?;
+        Some(((lost(key), tally.failures, service.kind), path))
+    });
+    of_streams.max_by_key(|(rank, _)| *rank).map(|(_, path)| path.clone())
 }
 
 /// Groups the services that have failed.

@@ -161,7 +161,8 @@ impl<'a> Test<'a> {
 
     fn add_tester(&mut self, region: &str) -> Result<String, String> {
         let world = &self.subject.world;
-        let add = |name: &String| Input::AddClient(ClientSpec::new(name, region, Role::Console));
+        // A console's calls would get captions even in the flows that *Watch* does not show.
+        let add = |name: &String| Input::AddClient(ClientSpec::new(name, region, Role::Publisher));
         let numbered = (1..=world.sim().slots().len()).map(|n| format!("test-{n}"));
         let mut names = std::iter::once(format!("test-{region}")).chain(numbered);
         let Some(name) = names.find(|name| world.check(&add(name)).is_ok()) else {

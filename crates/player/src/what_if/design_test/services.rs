@@ -19,8 +19,8 @@ pub(super) struct Service {
     pub(super) kind: ServiceKind,
     /// The name of its stream, consumer or region.
     pub(super) name: String,
-    /// Its stream as `REGION/STREAM`, if it has one.
-    pub(super) stream: Option<String>,
+    /// The key of its stream, and the name as `REGION/STREAM`, if it has a stream.
+    pub(super) stream: Option<(StreamKey, String)>,
     pub(super) check: Check,
 }
 
@@ -69,7 +69,7 @@ pub(super) fn list(world: &World, testers: &[String]) -> Vec<Service> {
             services.push(Service {
                 kind,
                 name: name.to_owned(),
-                stream: Some(path.clone()),
+                stream: Some((stream.key(), path.clone())),
                 check,
             });
         };

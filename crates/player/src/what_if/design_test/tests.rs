@@ -79,10 +79,11 @@ struct Recount {
 impl Recount {
     fn new(player: &Player) -> Self {
         let playback = player.playback();
-        let first = player.world().position();
-        let mut world = player.world().clone();
-        let before = world.results();
-        let inputs = playback.inputs().iter().filter(|it| it.position >= first).cloned();
+        let is_tests_call = |input: &Input| matches!(input, Input::Call { client, .. } if client.starts_with("test-"));
+        let first = playback.inputs().iter().find(|it| is_tests_call(&it.input)).unwrap().position;
+        let mut world = World::new(playback.start_topology().clone()).unwrap();
+        let mut before = world.results();
+        let inputs = playback.inputs().iter().cloned();
         let mut replayer = InputReplayer::new(inputs, playback.last_world().position());
         let mut recount = Self::default();
         let mut started = BTreeMap::new();
@@ -92,7 +93,13 @@ impl Recount {
                 Replayed::Step => {}
                 Replayed::Input(logged) => {
                     world.idle_until(logged.at);
+                    if logged.position == first {
+                        // The run is watched from before its fault.
+                        assert!(player.world().now() < logged.at + Span::secs(1));
+                        before = world.results();
+                    }
                     match logged.input {
+                        _ if logged.position < first => {}
                         Input::HealAll => {
                             recount.unreachable = world.results().count(Count::Unreachable)
                         }
@@ -233,6 +240,10 @@ fn each_row_has_the_numbers_of_the_run_that_is_watched() {
     assert!(leader.stops.iter().all(|it| it.ending == StopEnding::ByItself), "{leader:#?}");
     assert_eq!(seconds(leader, "Writes").len(), 2);
     assert_eq!(row(&report, "us-east goes down").damage, []);
+    assert_eq!(
+        report.findings(),
+        ["Something was lost, missed or repeated in 1 run: us-east loses power."]
+    );
     let power_cut = row(&report, "us-east loses power");
     assert!(
         damage(power_cut, Count::Lost) + damage(power_cut, Count::LostButCopied) >= 3,
