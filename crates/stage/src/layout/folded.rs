@@ -266,7 +266,8 @@ impl<'a> Folded<'a> {
         y = y.max(left_over.bottom());
         apps.push(left_over);
         let is_frameless = cluster.framing == Framing::Frameless;
-        y += if cluster.hidden_streams > 0 {
+        // An arrow from a link needs a straight piece below the last stream.
+        y += if cluster.hidden_streams > 0 || (cluster.has_corridor && self.position.is_spoke()) {
             FOOTER_HEIGHT
         } else if is_frameless {
             FRAMELESS_BOTTOM_PADDING

@@ -136,9 +136,11 @@ pub(super) const AROUND_HUB: [Form; 4] = [
 
 const LOW_FLOW: Form = Form { arrow: 12.0, ..LOW };
 const LOWEST_FLOW: Form = Form { cell_lines: 1, status_rows: 0, max_key_rows: 5, ..LOW_FLOW };
+const BARE_FLOW: Form =
+    Form { narrow_cell_lines: 1, bucket: BucketView::KeysOnly, max_key_rows: 3, ..LOWEST_FLOW };
 
 /// The forms of a flow that is derived from the world. None of them gives up a lane.
-pub(super) const ONE_FLOW: [Form; 10] = [
+pub(super) const ONE_FLOW: [Form; 11] = [
     ROOMY,
     USUAL,
     SMALL_CARDS,
@@ -148,7 +150,8 @@ pub(super) const ONE_FLOW: [Form; 10] = [
     Form { max_key_rows: 5, ..LOW_FLOW },
     Form { status_rows: 0, max_key_rows: 5, ..LOW_FLOW },
     LOWEST_FLOW,
-    Form { narrow_cell_lines: 1, bucket: BucketView::KeysOnly, max_key_rows: 3, ..LOWEST_FLOW },
+    BARE_FLOW,
+    Form { arrow: LOW.arrow, ..BARE_FLOW },
 ];
 
 const FIGURE: Form = Form { key_row: 23.0, arrow: 16.0, link: 52.0, ..USUAL };

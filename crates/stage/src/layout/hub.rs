@@ -13,7 +13,7 @@ use super::form::{Form, Stretch};
 use super::regions::{LINKED_GAP, MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
 use super::{
     ClusterLayout, FIGURE_PAD, FlowView, Layout, MAX_SCALE, PASSAGE_HEIGHT, Rect, RegionRole,
-    Slots, TIGHT_PADDING, VERTICAL_MARGIN,
+    Slots, TIGHT_PADDING, VERTICAL_MARGIN, scales,
 };
 
 /// The stage that the picture needs. On a larger one, it is enlarged.
@@ -41,16 +41,35 @@ const HEIGHT_WITHOUT_LINKS: f64 = 290.0;
 /// Returns the layout in the first of these forms that fits, or else in the last. Returns none if the world
 /// has no hub, or is better served by plain rows of regions.
 pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Option<Layout> {
-    let clusters = &slots.clusters;
     let (hub, spokes) = hub_and_spokes(slots)?;
-    let count = spokes.len() as f64;
-    let min_width = count * (MIN_SPOKE_WIDTH + TIGHT_PADDING) + TIGHT_PADDING;
+    let min_width = spokes.len() as f64 * (MIN_SPOKE_WIDTH + TIGHT_PADDING) + TIGHT_PADDING;
     let scale = if !slots.is_figure() && (MIN_SCALE..1.0).contains(&(stage.w / min_width)) {
         stage.w / min_width
     } else {
         (stage.w / NATURAL_SIZE.w).min(stage.h / NATURAL_SIZE.h).clamp(1.0, MAX_SCALE)
     };
-    let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
+    let at_scale = |scale: f64| {
+        let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
+        layout_in(slots, window, forms, hub, &spokes)
+    };
+    if slots.flow_view != FlowView::One {
+        return at_scale(scale);
+    }
+    // A derived flow may be large, so it is enlarged only as far as it stays in view.
+    scales(scale, 1.0).filter_map(at_scale).find(Layout::fits).or_else(|| at_scale(scale.min(1.0)))
+}
+
+/// Does what [`layout`] does, in a window that is measured in the picture's units.
+fn layout_in(
+    slots: &Slots,
+    window: Rect,
+    forms: &'static [Form],
+    hub: ClusterId,
+    spokes: &[ClusterId],
+) -> Option<Layout> {
+    let clusters = &slots.clusters;
+    let count = spokes.len() as f64;
+    let is_derived = slots.flow_view == FlowView::One;
     let (margin, gap) = if slots.is_figure() {
         (FIGURE_PAD, TIGHT_PADDING)
     } else if window.w < TIGHT_STAGE_WIDTH {
@@ -70,7 +89,12 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
     // In plain rows, these might need a third row, which makes a figure too tall.
     let is_crowded_figure =
         slots.is_figure() && (is_slim || spokes.len() > 2 || slots.tiers().len() > 2);
-    if !hides_streams && !is_small_on_phone && !is_crowded_figure && !shows_relay(slots) {
+    if !(is_derived
+        || hides_streams
+        || is_small_on_phone
+        || is_crowded_figure
+        || shows_relay(slots))
+    {
         return None;
     }
 
@@ -97,7 +121,6 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
         .find(|[upper, lower]| upper.min_height() + lower.min_height() <= room);
     let [upper, lower] = fitting.unwrap_or_else(|| rows(lowest));
     let least = upper.min_height() + lower.min_height();
-    let is_derived = slots.flow_view == FlowView::One;
     // Before a flow grows beyond the stage, its links get shorter.
     let link = if is_derived { (link - (least - room).max(0.0)).max(min_link) } else { link };
     let room = room_beside(link);

@@ -307,6 +307,11 @@ fn each_flow_of_a_shop_in_three_regions_is_drawn_in_full() {
     let mut player = Player::new(built(&Vec::from_iter(lines)));
     resized(&mut player, BESIDE_CONSOLE);
     assert_no_findings(look_at_all(&mut player, "shop"));
+    show(&mut player, "ORDERS_EU");
+    resized(&mut player, BESIDE_CONSOLE);
+    player.enter("nats consumer next ORDERS_ALL billing --no-ack");
+    player.wait(1);
+    assert!(!player.view_model().motion.countdowns.is_empty(), "the timer of an old message");
 }
 
 #[test]
