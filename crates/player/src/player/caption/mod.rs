@@ -135,8 +135,8 @@ impl<'a> Candidates<'a> {
         if let Some(author) = author {
             return chosen(CaptionKind::Author { line: author.line }, author.caption.clone());
         }
-        if playback.current_moment().is_some() || playback.lesson.is_active() {
-            let caption = self.moment_story().map(|story| story.caption.clone());
+        let caption = self.moment_story().map(|story| story.caption.clone());
+        if caption.is_some() || playback.current_moment().is_some() || playback.lesson.is_active() {
             return chosen(CaptionKind::Moment, caption.unwrap_or_default());
         }
         chosen(CaptionKind::Opening, opening(playback, is_playing))
@@ -157,8 +157,12 @@ impl<'a> Candidates<'a> {
     }
 
     fn moment_story(&self) -> Option<&'a Story> {
+        let moment = self.playback.current_moment();
+        if let Some(story) = self.playback.timeline.press_story_after(moment) {
+            return Some(story);
+        }
         // The sentence that was recorded for harm would have an old number.
-        self.playback.current_moment().filter(|moment| !moment.is_harm())?.story.as_ref()
+        moment.filter(|moment| !moment.is_harm())?.story.as_ref()
     }
 
     /// Returns the story of the current moment if that tells of the failure. Any other story would seem to be

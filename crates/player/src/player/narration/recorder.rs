@@ -341,7 +341,7 @@ impl Recorder {
                 new = Moment::without_story(new.cursor, new.leaves);
             }
             if let Some(story) = &new.story {
-                timeline.add_track_mark(story);
+                timeline.add_press_story(story);
             }
         }
         recording.push(new);

@@ -145,3 +145,17 @@ fn a_press_in_the_past_goes_on_from_there() {
     let model = pictures(&mut player, 4).pop().unwrap();
     assert!(model.caption.text().contains("#3, on orders.paid"), "{}", model.caption.text());
 }
+
+#[test]
+fn the_first_steps_of_a_press_do_not_have_the_caption_of_the_press_before() {
+    let mut player = figures::figure("objects-digest");
+    press(&mut player, "Download the video", &[]);
+    player.watch();
+    let (of_download, end) = (player.caption(), player.world().position());
+    press(&mut player, "Delete a chunk", &[]);
+    player.watch();
+    for position in end + 1..player.world().position() {
+        player.complete(PlayerCommand::SeekPosition(position));
+        assert_ne!(player.caption(), of_download, "at {position}");
+    }
+}
