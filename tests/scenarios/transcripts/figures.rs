@@ -16,6 +16,7 @@ use windtunnel_testing::{in_repository, read_content, seeds, sweep_size};
 
 use super::instruction::{controls_of, follow, undo_settings};
 use super::script::Script;
+use super::steps::{Steps, wants_pictures};
 use super::{check_playground, names_in};
 
 /// The folder to which the random runs are written, for a person to read.
@@ -89,12 +90,14 @@ fn random_run(name: &str, seed: u64) -> Result<String, String> {
     let mut rng = Rng::new(seed).fork(name);
     let mut script = Script::default();
     script.shows_each_picture = true;
+    script.steps = wants_pictures().then(Steps::default);
     script.add(&format!("# Seed {seed}"));
     script.add(&format!("> open {} (2 s)", file_of(name)));
     let start = controls_of(&mut script);
     press_at_random(&mut script, &mut rng);
     let random_part = script.text.clone();
     script.shows_each_picture = false;
+    script.steps = None;
     undo_settings(&mut script, name, &start);
     if !controls_of(&mut script).is_spent
         && let Some(missing) = follow(&mut script, name)

@@ -2,7 +2,6 @@
 //! what the page says then.
 
 use std::collections::BTreeSet;
-use std::env;
 use std::sync::Arc;
 
 use windtunnel_console::LineKind;
@@ -38,12 +37,12 @@ pub(super) struct Script {
     pub(super) shows_each_picture: bool,
     writer: Option<Writer>,
     /// The steps of a figure's timeline that were written; none if the transcript has no steps.
-    steps: Option<Steps>,
+    pub(super) steps: Option<Steps>,
 }
 
 /// Repeats the actions of a transcript. With `has_steps`, also steps through the timeline after each.
 pub(super) fn play(transcript: &str, has_steps: bool) -> Script {
-    let steps = has_steps.then(|| Steps::new(env::var_os("PICTURES").is_some()));
+    let steps = has_steps.then(Steps::default);
     let mut script = Script { steps, ..Script::default() };
     for line in transcript.lines().filter(|line| !line.starts_with(' ')) {
         script.add(line);

@@ -2,12 +2,18 @@
 //! caption for a while and shows no tooltips, so it hides words that are false only for a moment.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::env;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_query::apps::busy::is_busy;
 
 use super::writer::{Writer, stage_lines};
+
+/// Returns whether a person wants to read each step beside its picture.
+pub(super) fn wants_pictures() -> bool {
+    env::var_os("PICTURES").is_some()
+}
 
 /// A place on the timeline.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,17 +49,13 @@ struct Line {
 }
 
 /// Writes the steps of a transcript.
+#[derive(Default)]
 pub(super) struct Steps {
-    shows_pictures: bool,
     /// The lines of each title, at the last step that had any.
     last_lines: BTreeMap<String, Vec<Line>>,
 }
 
 impl Steps {
-    pub(super) const fn new(shows_pictures: bool) -> Self {
-        Self { shows_pictures, last_lines: BTreeMap::new() }
-    }
-
     /// Writes the steps from `start` to the cursor. Then returns to the cursor, and plays on as before.
     pub(super) fn write_since(&mut self, start: Place, writer: &mut Writer) {
         let was_playing = writer.player.runner().is_showing();
@@ -67,7 +69,7 @@ impl Steps {
             if place < start || steps.last().is_some_and(|it: &Step| it.place <= place) {
                 break;
             }
-            steps.push(self.read_step(&mut writer.player));
+            steps.push(Self::read_step(&mut writer.player));
             if place == start {
                 break;
             }
@@ -84,12 +86,12 @@ impl Steps {
         self.write(steps, start, writer);
     }
 
-    fn read_step(&self, player: &mut Player) -> Step {
+    fn read_step(player: &mut Player) -> Step {
         let model = player.view_model();
         let caption_place = if model.caption.fault { "caption!" } else { "caption" };
         let line = |place, title: &str, words| Line { place, title: title.to_owned(), words };
         let mut lines = vec![line(caption_place, "", model.caption.text())];
-        if self.shows_pictures {
+        if wants_pictures() {
             lines.push(line("beside", "", stage_lines(&model.stage, &model.motion).join(" // ")));
         }
         for tooltip in player.explanations(&model) {
