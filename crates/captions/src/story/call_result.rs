@@ -83,7 +83,7 @@ pub(super) fn ended<'a>(
             let truth = Word::Said(if is_stored { ". In fact, it was" } else { "" });
             tell!(
                 Topic::PublishTimesOut,
-                "{me} gives up after {} and cannot tell whether {} was stored{}",
+                "{me} stops waiting after {} and cannot tell whether {} was stored{}",
                 wait,
                 what,
                 truth

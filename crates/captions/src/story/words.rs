@@ -75,7 +75,7 @@ pub(super) enum Word<'a> {
     Number(u64),
     /// "three"
     Spelled(u64),
-    /// The smallest majority of this many servers: "two of three servers".
+    /// A majority of this many servers: "at least two of three servers".
     MajorityOf(u64),
     /// "ten seconds"
     Wait(Span),
@@ -172,7 +172,7 @@ impl Word<'_> {
             Self::Spelled(number) => spelled(*number),
             Self::MajorityOf(2) => "both servers".to_owned(),
             Self::MajorityOf(all) => {
-                format!("{} of {} servers", spelled(all / 2 + 1), spelled(*all))
+                format!("at least {} of {} servers", spelled(all / 2 + 1), spelled(*all))
             }
             Self::Wait(span) => wait(*span),
             Self::AfterStored(None) => return out,

@@ -99,6 +99,9 @@ pub fn explain_all(stage: &Stage, motion: &Motion, now: Time) -> Vec<Explanation
 /// Returns the sentence that names the packets in flight; none if there are none.
 pub fn in_flight(stage: &Stage, motion: &Motion) -> Option<String> {
     let packets = motion.packets.iter().rev().take(MAX_NAMED_PACKETS);
-    let names: Vec<String> = packets.map(|packet| packet_name(stage, packet)).collect();
+    let mut names: Vec<String> = packets.map(|packet| packet_name(stage, packet)).collect();
+    if motion.packets.len() > names.len() {
+        names.push(format!("{} more", motion.packets.len() - names.len()));
+    }
     (!names.is_empty()).then(|| format!("In flight: {}.", list(&names)))
 }

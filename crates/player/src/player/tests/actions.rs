@@ -150,7 +150,7 @@ fn a_lesson_stays_in_the_learners_world_while_it_can_and_says_why_it_leaves() {
     player.enter("shop> nats pub -J orders.new 'blue mug'");
     assert_captions_end_with(
         &player.watch(),
-        &["publishes an order", "Two of three servers", "gets the ack"],
+        &["publishes an order", "two of three servers", "gets the ack"],
     );
     assert_eq!(player.panel().changed_world, None);
     assert_eq!(player.world().faults().len(), 1, "it is still the learner's");

@@ -68,7 +68,7 @@ fn a_put_is_told_at_once_and_its_steps_can_be_seen_again() {
         player.complete(PlayerCommand::StepBack);
         steps.push(player.caption());
     }
-    assert!(steps.iter().any(|step| step.contains("Two of three servers")), "{steps:#?}");
+    assert!(steps.iter().any(|step| step.contains("two of three servers")), "{steps:#?}");
     for _ in 0..4 {
         player.complete(PlayerCommand::StepForward);
     }
