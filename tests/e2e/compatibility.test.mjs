@@ -77,7 +77,8 @@ test("saved work of 2.1 is listed, and continues", { tag: "@main" }, async ({ pa
 test("a tab of 2.1 keeps its what-if", async ({ page }) => {
   // Two orders were published, n2 was killed, and the run was compared with one replica.
   await reloadAfterUpdate(page, "playground-replicas.html");
-  await expect(button(page, "with R1")).toBeVisible();
+  await expect(page.getByRole("heading", { name: "What if ORDERS had only one replica?" })).toBeVisible();
+  await button(page, "Numbers").click();
   const row = page.getByTestId("scoreboard").getByRole("row").filter({ hasText: "Stream stopped" });
   await expect(row.getByRole("cell")).toHaveText(["no", "yes"]);
   await button(page, "End comparison").click();

@@ -287,7 +287,7 @@ test("the inspector, a what-if and a talk all keep the controls of a playground"
 
   await page.getByText("What if…", { exact: true }).click();
   await button(page, "R1").click();
-  await expect(button(page, "End comparison")).toBeVisible();
+  await button(page, "Play this run").click();
   await expect(button(controls(page), "Put")).toBeVisible();
   await button(page, "End comparison").click();
   await button(page, "Present").click();

@@ -110,7 +110,7 @@ async function inClass(page) {
   await page.keyboard.press("w");
   await button(page, "What if a follower had died instead?").click();
   await page.keyboard.press("PageDown");
-  await page.getByTestId("prepared").getByRole("img").first().waitFor();
+  await page.getByTestId("comparison").getByRole("img").first().waitFor();
   await rest(page);
   await save(page, "pictures/class-what-if.png");
 

@@ -1,13 +1,15 @@
-// What if…: from a talk to two runs side by side, the scoreboard, the switch and the link.
+// What if…: from a talk to the slide with both runs, its numbers, a second part, the switch and the link.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { announced, fault, open, rest, showTools, visit } from "./support/page.mjs";
+import { announced, open, rest, showTools, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const row = (page, label) => page.getByTestId("scoreboard").getByRole("row").filter({ hasText: label });
 const values = (page, label) => row(page, label).getByRole("cell");
+const answer = (page) => page.locator(".comparison__answer");
+const marks = (page) => page.locator(".outcome__mark");
 const shown = (page, name) => expect(page.getByRole("button", { name, pressed: true })).toBeVisible();
 
 async function openWhatIf(page, talk) {
@@ -25,7 +27,7 @@ test("a prepared what-if shows its question, then both runs with the answer, and
   await open(page, "talk-quorum-lost.html?present=1");
   await page.keyboard.press("w");
   await button(page, "What if we had five replicas?").click();
-  const slide = page.getByTestId("prepared");
+  const slide = page.getByTestId("comparison");
   await expect(slide.getByRole("heading")).toBeFocused();
   await expect(slide.getByRole("img")).toHaveCount(0);
   await page.keyboard.press("PageDown");
@@ -36,7 +38,7 @@ test("a prepared what-if shows its question, then both runs with the answer, and
   await button(page, "Numbers").click();
   await expect(values(page, "Stored at the end")).toHaveText(["3", "4"]);
   await expect(page.getByTestId("scoreboard")).toContainText("change: stream ORDERS replicas 5");
-  await button(page, "answer").click();
+  await button(page, "Numbers").click();
   await expect(slide.getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
   await page.keyboard.press("PageDown");
   await expect(slide).toHaveCount(0);
@@ -54,7 +56,7 @@ test("at 400 % zoom, the changes and both pictures of an answer fit the window's
   await page.keyboard.press("w");
   await button(page, "What if we had five replicas?").press("Enter");
   await button(page, "Show the answer").press("Enter");
-  const picture = page.getByTestId("prepared").getByRole("img").first();
+  const picture = page.getByTestId("comparison").getByRole("img").first();
   expect((await picture.boundingBox()).width).toBeGreaterThan(260);
 });
 
@@ -65,15 +67,18 @@ test("a what-if compares a talk with R1; a key switches, and a reload keeps the 
   await expect(button(page, "R1")).toBeVisible();
   expect(await accessibilityFindings(page), "the menu").toEqual([]);
   await button(page, "R1").press("Enter");
-  await shown(page, "both");
-  await expect(button(page, "both")).toBeFocused();
+  const slide = page.getByTestId("comparison");
+  await expect(slide.getByRole("heading", { name: "What if ORDERS had only one replica?" })).toBeFocused();
+  await expect(announced(page)).toContainText("ORDERS is out of service at the end, instead of working.");
+  await expect(slide.getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
+  await expect(marks(page)).toHaveText(["working", "out of service"]);
+  expect(await accessibilityFindings(page), "the answer").toEqual([]);
+  await button(page, "Numbers").click();
   await expect(values(page, "Stream stopped at the end")).toHaveText(["no", "yes"]);
-  await expect(announced(page)).toContainText(/Stream stopped at the end.*As it ran: no\. What if: yes/);
-  await expect(page.getByTestId("outcomes").getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
-  await expect(page.getByTestId("results")).toHaveCount(0);
-  expect(await accessibilityFindings(page), "both outcomes").toEqual([]);
-  await button(page, "with R1").click();
-  await expect(page.getByTestId("outcomes")).toHaveCount(0);
+  expect(await accessibilityFindings(page), "the numbers").toEqual([]);
+  await button(page, "Play this run").click();
+  await shown(page, "with R1");
+  await showTools(page);
   await page.getByRole("tab", { name: "Results" }).click();
   await expect(
     page.getByRole("button", { name: /^Without a leader, with R1: ORDERS: .* so far$/ }),
@@ -81,7 +86,7 @@ test("a what-if compares a talk with R1; a key switches, and a reload keeps the 
   expect(await accessibilityFindings(page), "the pair").toEqual([]);
   await page.keyboard.press("w");
   await shown(page, "original");
-  await expect(announced(page)).toContainText(/^As it ran: .*3/);
+  await expect(announced(page)).toContainText(/As it ran.*Replicas: 3/);
   await page.reload();
   await started(page);
   await shown(page, "original");
@@ -89,25 +94,46 @@ test("a what-if compares a talk with R1; a key switches, and a reload keeps the 
   await expect(page.getByText("is about to publish an order").first()).toBeVisible();
 });
 
-test("a comparison opens at the damage of one run, and its numbers are one press away", async ({ page }) => {
+test("a fault is added to both runs, and a reload and a link keep that second part", async ({ page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "talk-two-candidates.html?present=1");
-  await page.keyboard.press("w");
-  await button(page, "Something else…").click();
-  await button(page.locator(".what-if__row", { hasText: "Freeze instead" }), "10 s").click();
-  await shown(page, "damage");
-  const pictures = page.getByTestId("outcomes").getByRole("img");
-  await expect(pictures).toContainText(["crashed", "leader, rev 1"]);
-  await expect(page.getByTestId("caption")).toContainText("What if: billing-2 becomes the leader");
-  expect(await accessibilityFindings(page)).toEqual([]);
-  await page.keyboard.press("PageDown");
-  await shown(page, "numbers");
-  await expect(values(page, "Undetected lock loss")).toHaveText(["0", /1/]);
+  await openWhatIf(page, "duplicate-after-a-timeout");
+  await button(page, "R1").click();
+  await expect(answer(page)).toContainText("Nothing that we count differs.");
+  await button(page, "And then…").click();
+  await page.getByRole("button", { name: /^Kill leader/ }).click();
+  const expectSecondPart = async () => {
+    const heading = page.getByTestId("comparison").getByRole("heading", { level: 2 });
+    await expect(heading).toContainText("in both runs, the leader of ORDERS is killed");
+    await expect(marks(page)).toHaveText(["working", "out of service"]);
+  };
+  await expectSecondPart();
+  await page.reload();
+  await started(page);
+  await expectSecondPart();
+  await button(page, "Share").last().click();
+  const link = await page.getByRole("dialog").getByRole("textbox").first().inputValue();
+  await page.goto("about:blank");
+  await visit(page, link);
+  await expectSecondPart();
 });
 
-test("a wrong value says what would be right, and an unsaved action in the changed run is announced", async ({
-  page,
-}) => {
+test("a press in a playground is added to both runs", async ({ page }) => {
+  await open(page, "playground-replicas.html");
+  await button(page, "Kill").click();
+  await rest(page);
+  await page.keyboard.press("w");
+  await button(page, "R1").click();
+  await expect(marks(page)).toHaveText(["working", "out of service"]);
+  await page.keyboard.press("f");
+  await expect(page.locator(".fault-list[open]")).toBeVisible();
+  await page.keyboard.press("Escape");
+  await button(page, "Publish an order").click();
+  await expect(page.locator(".comparison__sequel")).toContainText("checkout publishes orders.new");
+  await button(page, "Numbers").click();
+  await expect(values(page, "Acknowledged publishes")).toHaveText(["3", "2"]);
+});
+
+test("a wrong value says what would be right, and equal damage is marked in both runs", async ({ page }) => {
   await openWhatIf(page, "power-cut");
   await expect(page.getByRole("searchbox")).toBeFocused();
   await page.keyboard.type("laten");
@@ -118,9 +144,7 @@ test("a wrong value says what would be right, and an unsaved action in the chang
   await expect(page.getByRole("alert").filter({ hasText: "such as 250 ms" })).toBeVisible();
   await field.fill("5 ms");
   await field.press("Enter");
-  await expect(row(page, "Acknowledged but lost").locator(".damage")).toHaveCount(2);
-  await fault(page, /^Kill leader/);
-  await expect(page.getByTestId("notice")).toContainText("Nothing you do in this run is saved");
+  await expect(marks(page)).toHaveText(["3 lost", "3 lost"]);
 });
 
 test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { tag: "@full" }, async ({
@@ -134,31 +158,7 @@ test("a talk offers the speaker's edit as a what-if, and goes on afterwards", { 
   await rest(page);
   await page.keyboard.press("PageDown");
   await button(page, "What if it ran with max_msgs 10?").click();
-  await shown(page, "damage");
-  await page.keyboard.press("PageDown");
-  await expect(values(page, "Removed unread")).toHaveText(["2", "0"]);
-  await expect(page.getByTestId("outcomes")).toBeVisible();
+  await expect(answer(page)).toContainText("No orders are removed before being read, instead of 2.");
   await page.keyboard.press("PageDown");
   await expect(page.getByTestId("slide")).toBeVisible();
-});
-
-test("a presented talk compares its whole story, and folds the rows after the fifth", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await open(page, "talk-a-rolling-upgrade.html?present=1");
-  await page.keyboard.press("w");
-  await button(page, "Something else…").click();
-  await button(page, "R1").click();
-  await expect(row(page, "Never sent")).toBeVisible();
-  const rows = page.getByTestId("scoreboard").locator("tbody").getByRole("row");
-  // The sixth says that there is no damage.
-  await expect(rows).toHaveCount(6);
-  await page.getByRole("button", { name: /more difference/ }).click();
-  await expect(rows.nth(6)).toBeVisible();
-  for (const size of [page.viewportSize(), { width: 700, height: 520 }]) {
-    await page.setViewportSize(size);
-    const stage = await page.locator(".stage").boundingBox();
-    const numbers = await page.getByTestId("scoreboard").boundingBox();
-    expect(stage.height, "the picture keeps its room").toBeGreaterThan(230);
-    expect(numbers.y + 1).toBeGreaterThan(stage.y + stage.height);
-  }
 });

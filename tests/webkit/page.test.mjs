@@ -35,8 +35,8 @@ test("a prepared what-if shows its answer", { tag: "@full" }, async ({ webkit, s
   await started(webkit);
   await webkit.locator("#stage").press("w");
   await webkit.locator(".what-if__questions button").press(Key.ENTER);
-  await webkit.locator(".prepared h2").press(Key.PAGE_DOWN);
-  await webkit.waitForSelector(".prepared__answer", "three of five are still a majority");
+  await webkit.locator(".comparison h2").press(Key.PAGE_DOWN);
+  await webkit.waitForSelector(".comparison__answer", "three of five are still a majority");
   await webkit.waitForSelector(".outcome--changed svg", "ORDERS");
 });
 
