@@ -9,8 +9,9 @@ use super::changes::Configured;
 use super::runner::CallFailure;
 use super::script::FailedCall;
 
-/// The code of an API error that says nothing about the request: JetStream cannot answer now.
-const UNAVAILABLE: u16 = 503;
+/// The codes of API errors that say nothing about a configuration: JetStream cannot answer now, or the thing
+/// to update does not exist.
+const UNRELATED_CODES: [u16; 2] = [503, 404];
 
 /// An action that went differently than in the original run.
 #[derive(Debug, Clone, PartialEq)]
@@ -75,7 +76,9 @@ impl From<FailedCall> for RemarkKind {
     fn from(FailedCall { configured, failure }: FailedCall) -> Self {
         let why = failure.to_string();
         match (configured, failure) {
-            (Some(configured), CallFailure::Api(error)) if error.code != UNAVAILABLE => {
+            (Some(configured), CallFailure::Api(error))
+                if !UNRELATED_CODES.contains(&error.code) =>
+            {
                 Self::Refused { configured, why }
             }
             _ => Self::Failed(why),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use windtunnel_engine::client::object::OpKind;
 use windtunnel_engine::client::user_program::Library;
 use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::{
@@ -11,7 +12,7 @@ use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::results::{Count, StreamKey};
 use windtunnel_engine::world::{Fault, Input, StreamView, TopologyError, World};
 
-use super::changes::Configured;
+use super::changes::{Configured, is_lookup_call};
 use super::roles::Roles;
 use super::run::RecordedRun;
 use super::runner::{CallFailure, EndedCall, Leaders, Runner};
@@ -312,15 +313,18 @@ pub(crate) fn check_applies(world: &World, input: &Input) -> Result<(), String> 
 }
 
 /// Returns the app and the start time of each request of the user that has failed. Publishes are left out,
-/// because the results count those.
+/// because the results count those. So are the lookups with which a command checks that a name is free.
 pub fn failed_requests(world: &World) -> Vec<(ProcId, Time)> {
     let mut failed = Vec::new();
     for (app, _, client) in world.clients() {
         for (_, op) in client.ops().filter(|(_, op)| !op.own && op.part_of.is_none()) {
-            if !matches!(*op.call, Call::JsPublish { .. })
-                && op.outcome.as_deref().and_then(CallFailure::from_outcome).is_some()
-            {
-                failed.push((app, op.started));
+            let failure = op.outcome.as_deref().and_then(CallFailure::from_outcome);
+            match (&*op.call, failure) {
+                (_, None) | (Call::JsPublish { .. }, _) => {}
+                (call, Some(CallFailure::Api(error)))
+                    if error.code == 404 && is_lookup_call(call) => {}
+                (Call::Object(object), _) if object.act == OpKind::Info => {}
+                _ => failed.push((app, op.started)),
             }
         }
     }

@@ -71,7 +71,10 @@ fn first_input(plan: &Plan, action: usize) -> usize {
 
 /// Returns whether an input only asks the JetStream API about something.
 pub fn is_lookup(input: &Input) -> bool {
-    let Input::Call { call, .. } = input else { return false };
+    matches!(input, Input::Call { call, .. } if is_lookup_call(call))
+}
+
+pub(crate) fn is_lookup_call(call: &Call) -> bool {
     let Some((_, endpoint)) = api_subject(call) else { return false };
     matches!(
         endpoint.split('.').collect::<Vec<_>>()[..],

@@ -36,6 +36,7 @@ use thing::Thing;
 use value::ValueType;
 
 pub use actions::is_lookup;
+pub(super) use actions::is_lookup_call;
 pub use configs::Configured;
 pub use field::ConfigTarget;
 pub use kind::ChangeKind;

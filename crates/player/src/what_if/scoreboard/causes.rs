@@ -4,7 +4,7 @@ use windtunnel_captions::Story;
 use windtunnel_engine::kernel::ProcState;
 use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::world::Outage;
-use windtunnel_engine::world::results::{Count, Harm, PublishOutcome};
+use windtunnel_engine::world::results::{Count, Downtime, Harm, PublishOutcome};
 use windtunnel_text::{grouped, list};
 
 use super::messages;
@@ -56,6 +56,25 @@ pub(super) fn unconfirmed(run: &SettledRun, _: &RowSubject) -> Option<String> {
         }
     }
     if parts.is_empty() { None } else { Some(format!("{}.", list(&parts))) }
+}
+
+/// Explains the longest time in which publishes failed, if their stream had no leader in it.
+pub(super) fn interruption(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let outage = run.results.periods(Downtime::FailedPublishes).first()?;
+    let mut gaps = run.results.periods(Downtime::NoLeader).iter();
+    let gap = gaps.find(|gap| {
+        gap.stream == outage.stream && gap.from.at <= outage.to && outage.from.at <= gap.to
+    })?;
+    Some(format!("{} has no leader at that time, so it cannot store anything.", gap.stream))
+}
+
+/// Explains the longest time until a message was processed, if that message was delivered again.
+pub(super) fn redelivery(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let slowest = run.messages().max_by_key(|message| message.waits().into_iter().max())?;
+    if slowest.redeliveries == 0 || slowest.done_by().len() != 1 {
+        return None;
+    }
+    Some("It had to be delivered more than once.".to_owned())
 }
 
 /// Says why a stream has no leader.

@@ -6,7 +6,8 @@ use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, Deliveries};
 use windtunnel_text::grouped;
 
-use super::reading::{Readings, RowSubject, RowValue, sums};
+use super::messages;
+use super::reading::{Readings, RowSubject, RowValue, sums, total};
 use super::unfinished::unacked;
 use crate::what_if::settled::SettledRun;
 
@@ -26,6 +27,20 @@ pub(super) fn done(run: &SettledRun) -> Readings {
         }
     }
     readings
+}
+
+/// Returns the number of messages that the clients of any consumer have finished.
+pub(super) fn done_by_any(run: &SettledRun) -> Readings {
+    let done = run.messages().filter(|message| !message.done_by().is_empty()).count() as u64;
+    let value =
+        if run.has_forgotten_messages() { RowValue::AtLeast(done) } else { RowValue::Count(done) };
+    Readings::from([(RowSubject::Run, value)])
+}
+
+/// Returns the number of messages that no consumer's client has finished, including those never sent.
+pub(super) fn unprocessed(run: &SettledRun) -> u64 {
+    let published = run.messages().filter(|message| message.done_by().is_empty()).count() as u64;
+    published + total(&messages::never_sent(run))
 }
 
 /// Returns the number of redelivered messages, and the highest delivery count if that exceeds two.

@@ -5,14 +5,15 @@ use std::collections::BTreeSet;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::results::Downtime;
 
-use super::locks::NO_TAKEOVER;
+use super::locks::{NO_TAKEOVER, stopped_owner};
 use super::reading::{Readings, RowSubject, RowValue, total};
 use super::rows::{ROWS, Row, WITHOUT_LEADER};
 use super::times::WAIT_RESOLUTION;
 use super::wording::{Rank, Wording};
 use crate::what_if::settled::SettledRun;
 
-/// The index of the changed run. The original has index 0.
+/// The indexes of the two runs.
+pub(super) const ORIGINAL: usize = 0;
 pub(super) const CHANGED: usize = 1;
 /// The most by which chance makes one election longer than another: servers wait 4 to 9 s before they vote.
 const ELECTION_SPREAD: Span = Span::secs(10);
@@ -49,7 +50,8 @@ impl Findings {
                 None => {}
             }
         }
-        differences.sort_by_key(|finding| finding.rank);
+        // Of equally important differences, the cost of the change comes before its benefit.
+        differences.sort_by_key(|finding| (finding.rank, finding.worse == Some(ORIGINAL)));
         // A run that has stopped is spared duplicates, errors and waits, and would look like the better one.
         if differences.iter().any(|it| it.rank == Rank::Stop && it.worse == Some(CHANGED)) {
             differences.retain(|it| {
@@ -60,10 +62,13 @@ impl Findings {
     }
 }
 
-/// Returns whether both runs have waited for a leader, but not equally long.
+/// Returns whether both runs have waited for a leader, but not equally long. If only one has lost a
+/// majority, its wait was more than an election.
 pub(super) fn have_unequal_elections(runs: [&SettledRun; 2]) -> bool {
     let [original, changed] = runs.map(|run| run.results.longest(Downtime::NoLeader));
-    original.min(changed) > Span::ZERO && original.0.abs_diff(changed.0) >= WAIT_RESOLUTION.0
+    runs[ORIGINAL].lost_majorities == runs[CHANGED].lost_majorities
+        && original.min(changed) > Span::ZERO
+        && original.0.abs_diff(changed.0) >= WAIT_RESOLUTION.0
 }
 
 fn difference(
@@ -81,7 +86,7 @@ fn difference(
     });
     match row.wording {
         Wording::Untold => None,
-        Wording::Count { .. } | Wording::Achieved(_) | Wording::Times { .. } => {
+        Wording::Count { .. } | Wording::Achieved { .. } | Wording::Times { .. } => {
             let totals = exact_totals(readings)?;
             let larger = usize::from(totals[1] > totals[0]);
             let gap = totals[0].abs_diff(totals[1]);
@@ -90,14 +95,20 @@ fn difference(
             }
             let found =
                 candidates.find(|it| it.values[larger].count() > it.values[1 - larger].count())?;
-            let is_achieved = matches!(row.wording, Wording::Achieved(_));
-            // As with times, less than a tenth more work is hardly noticed.
-            let rank =
-                if is_achieved && gap < totals[larger] / 10 { Rank::Detail } else { row.rank };
-            let worse = match rank {
-                Rank::Detail => None,
-                _ if is_achieved => Some(1 - larger),
-                _ => Some(larger),
+            let (rank, worse) = match row.wording {
+                Wording::Achieved { shortfall, .. } => {
+                    let [less, more] = [larger, 1 - larger].map(|run| shortfall(runs[run]));
+                    let excess = more.saturating_sub(less);
+                    // A run also achieves less if it is shorter, or lacks a publish. That is not worse. And
+                    // as with times, less than a tenth is hardly noticed.
+                    if excess * 2 < gap || excess * 10 < more {
+                        (Rank::Detail, None)
+                    } else {
+                        (row.rank, Some(1 - larger))
+                    }
+                }
+                _ if row.rank == Rank::Detail => (Rank::Detail, None),
+                _ => (row.rank, Some(larger)),
             };
             Some(Finding { rank, values: totals.map(RowValue::Count), worse, ..found })
         }
@@ -135,7 +146,10 @@ fn time_difference(found: Finding, runs: [&SettledRun; 2]) -> Option<Finding> {
         [RowValue::Time(_), RowValue::Text(text)] | [RowValue::Text(text), RowValue::Time(_)]
             if text == NO_TAKEOVER =>
         {
-            Some(found)
+            Some(Finding {
+                worse: runs.iter().position(|run| stopped_owner(run).is_some()),
+                ..found
+            })
         }
         _ => None,
     }
@@ -146,7 +160,7 @@ fn shared_trouble(row: &'static Row, readings: &[Readings; 2]) -> Option<Finding
     let is_shared = |(subject, value): &(&RowSubject, &RowValue)| {
         !value.is_zero() && readings[CHANGED].get(*subject) == Some(*value)
     };
-    let (subject, value) = readings[0].iter().find(is_shared)?;
+    let (subject, value) = readings[ORIGINAL].iter().find(is_shared)?;
     let values = match value {
         RowValue::Flag(_) => [value.clone(), value.clone()],
         _ => exact_totals(readings)?.map(RowValue::Count),

@@ -84,6 +84,13 @@ pub(super) fn takeovers(run: &SettledRun) -> Readings {
     })
 }
 
+/// Returns the only owner that a lock has had, if that app does not run.
+pub(super) fn stopped_owner(run: &SettledRun) -> Option<Arc<str>> {
+    let is_stopped = |app: &str| run.world.process(app).is_some_and(|it| !run.world.is_up(it));
+    let lock = find(run).into_iter().find(|it| it.takeover.is_none() && is_stopped(&it.last_owner));
+    Some(lock?.last_owner)
+}
+
 /// Counts the unnoticed losses of each app.
 pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
     sums(losses(run).into_iter().map(|loss| (RowSubject::App(Arc::clone(loss.app)), 1)))

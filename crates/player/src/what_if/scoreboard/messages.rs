@@ -11,7 +11,7 @@ use windtunnel_engine::world::results::{
 use windtunnel_engine::world::{StreamView, World};
 
 use super::locks;
-use super::reading::{Readings, RowSubject, RowValue, sums};
+use super::reading::{Readings, RowSubject, RowValue, sums, total};
 use crate::what_if::settled::SettledRun;
 
 /// Splits one count of the results by stream. A message goes under `Subject::Run` if its stream is unknown,
@@ -110,9 +110,12 @@ fn without_stores(mut readings: Readings) -> Readings {
 }
 
 pub(super) fn never_sent(run: &SettledRun) -> Readings {
-    let total =
-        run.world.clients().map(|(.., client)| (RowSubject::Run, client.messages_not_sent()));
-    sums(total)
+    sums(run.world.clients().map(|(.., client)| (RowSubject::Run, client.messages_not_sent())))
+}
+
+/// Returns the number of messages that were rejected, unanswered or never sent.
+pub(super) fn unconfirmed(run: &SettledRun) -> u64 {
+    [by_stream(run, Count::Rejected), unanswered(run), never_sent(run)].iter().map(total).sum()
 }
 
 pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {

@@ -77,7 +77,7 @@ impl Scoreboard {
     pub(super) fn new(runs: [&SettledRun; 2]) -> Self {
         let names = Names::new(runs.map(|run| &run.world));
         let mut rows = Vec::new();
-        for row in ROWS {
+        for row in ROWS.iter().filter(|row| row.group != Group::Total) {
             add_rows(&mut rows, row, &runs.map(row.read), &names);
         }
         if !rows_of(Group::Damage).any(|row| runs.iter().any(|run| suffers(run, row))) {

@@ -19,6 +19,8 @@ pub(super) enum Group {
     Damage,
     /// Shown only if the runs differ.
     Other,
+    /// Never shown in the table, whose rows for each consumer say the same. A sentence needs the total.
+    Total,
 }
 
 /// A row of the scoreboard.
@@ -156,6 +158,12 @@ const MINORITY: Wording = Wording::Flag {
     instead: ["always enough", "too few for a time"],
     plates: ["enough servers", "too few servers for a time"],
 };
+const CONFIRMED: Wording = Wording::Achieved {
+    predicate: "{is} confirmed to the sender",
+    shortfall: messages::unconfirmed,
+};
+const PROCESSED: Wording =
+    Wording::Achieved { predicate: "{is} processed", shortfall: consumers::unprocessed };
 const LOCK_LOSS: Wording = Wording::Times {
     clause: "an app loses its lock without noticing",
     never: "no app loses its lock without noticing",
@@ -167,7 +175,7 @@ const CRASHES: Wording = Wording::Times {
     plate: "a worker crashes",
 };
 const NO_LEADER: TimeWording = TimeWording {
-    clause: "a stream is without a leader",
+    clause: "a stream has no leader, and so cannot store anything,",
     preposition: "for",
     never: "no stream is ever without a leader",
     plate: "without a leader",
@@ -246,8 +254,12 @@ pub(super) static ROWS: &[Row] = &[
     results!(damage, GivenUp).counting(Rank::Loss, "{is} given up"),
     results!(damage, LostUpdates).counting_as(Rank::Loss, "update", "{is} overwritten unseen"),
     results!(damage, LeftBehind).counting(Rank::Loss, "{is} left behind by the failover"),
-    results!(damage, Diverged).counting_as(Rank::Duplicate, "sequence number", "{is} used twice"),
     results!(damage, Repeated).counting(Rank::Duplicate, "{is} processed again"),
+    results!(damage, Diverged).counting_as(
+        Rank::Duplicate,
+        "sequence number",
+        "{is} given to two messages",
+    ),
     results!(damage, Skipped).counting(Rank::Loss, "{is} skipped by the workers"),
     damage("Orphaned chunks", messages::orphaned_chunks).counting_as(
         Rank::Duplicate,
@@ -258,15 +270,13 @@ pub(super) static ROWS: &[Row] = &[
         .told(Rank::Duplicate, LOCK_LOSS)
         .seen_after(Event { words: "the lock was lost", find: locks::last_unnoticed_loss }),
     // What became of the messages.
-    results!(count, Acknowledged)
-        .told(Rank::Work, Wording::Achieved("{is} confirmed to the sender"))
-        .because(causes::unconfirmed),
+    results!(count, Acknowledged).told(Rank::Work, CONFIRMED).because(causes::unconfirmed),
     results!(count, Rejected)
         .counting(Rank::Rejection, "{is} rejected")
         .because(causes::rejection)
         .seen_after(Event { words: "the rejection", find: messages::last_rejection }),
     count(Count::Unanswered.label(), messages::unanswered)
-        .counting(Rank::Outage, "get{s} no answer"),
+        .counting(Rank::Outage, "{is} left unanswered"),
     results!(count, NoAckRequested).counting(Rank::Detail, "{is} sent without asking for an ack"),
     count("Never sent (publisher blocked or gave up)", messages::never_sent)
         .counting(Rank::Detail, "{is} held back by the sender"),
@@ -275,7 +285,9 @@ pub(super) static ROWS: &[Row] = &[
     measure("Stored at the end", messages::held)
         .told(Rank::Detail, Wording::Value("{name} holds {} at the end")),
     // What the consumers did.
-    measure("Processed", consumers::done).told(Rank::Work, Wording::Achieved("{is} processed")),
+    measure("Processed", consumers::done).told(Rank::Answer, Wording::Value("{name} finishes {}")),
+    row(Group::Total, "Processed by any consumer", consumers::done_by_any, RowValue::Count(0))
+        .told(Rank::Work, PROCESSED),
     measure(Count::DeliveredAgain.label(), consumers::redelivered)
         .counting(Rank::Detail, "{is} delivered again"),
     measure("Terminated", consumers::terminated).counting(Rank::Work, "{is} dropped by a worker"),
@@ -287,11 +299,13 @@ pub(super) static ROWS: &[Row] = &[
         times::failed_publishes,
         Rank::Outage,
         INTERRUPTION,
-    ),
+    )
+    .because(causes::interruption),
     flag("Too few running replicas at some point", times::without_majority)
         .told(Rank::Outage, MINORITY)
         .seen_after(Event { words: "the leader was lost", find: times::longest_leader_loss }),
-    time("Longest time until a message was processed", times::until_done, Rank::Delay, WAIT),
+    time("Longest time until a message was processed", times::until_done, Rank::Delay, WAIT)
+        .because(causes::redelivery),
     time("Longest time to reach max deliver", times::until_given_up, Rank::Delay, GIVING_UP),
     time("Typical publish latency", times::usual_publish, Rank::Delay, LATENCY),
     // Answers to reads, and who won a race.
@@ -302,8 +316,11 @@ pub(super) static ROWS: &[Row] = &[
     measure("Read", reads::gets).told(Rank::Answer, ANSWER),
     measure("History", reads::histories).told(Rank::Answer, ANSWER),
     measure("First to get the lock", locks::first_owners)
-        .told(Rank::Answer, Wording::Value("{} gets the lock first")),
+        .told(Rank::Outage, Wording::Value("{} gets the lock first")),
     measure("Last to hold the lock", locks::last_owners)
         .told(Rank::Answer, Wording::Value("{} is the last to hold the lock")),
-    time("Time from the last renewal to a takeover", locks::takeovers, Rank::Delay, TAKEOVER),
+    time("Time from the last renewal to a takeover", locks::takeovers, Rank::Delay, TAKEOVER)
+        .because(|run, _| {
+            Some(format!("{} is down, and has never released it.", locks::stopped_owner(run)?))
+        }),
 ];

@@ -8,7 +8,7 @@ use windtunnel_query::Entity;
 use windtunnel_query::format::spoken;
 
 use super::Scoreboard;
-use super::findings::{CHANGED, Finding, Findings, have_unequal_elections};
+use super::findings::{CHANGED, Finding, Findings, ORIGINAL, have_unequal_elections};
 use super::names::Names;
 use super::reading::{RowSubject, RowValue};
 use super::rows::ROWS;
@@ -107,8 +107,8 @@ impl Verdict {
         Self {
             sentence: sentences.remove(0),
             details: sentences,
-            marks: shown.map(|finding| [0, CHANGED].map(|run| writer.mark(finding, run))),
-            marked: [0, CHANGED].map(|run| marked_entity(shown?, runs, run)),
+            marks: shown.map(|finding| [ORIGINAL, CHANGED].map(|run| writer.mark(finding, run))),
+            marked: [ORIGINAL, CHANGED].map(|run| marked_entity(shown?, runs, run)),
             sight: main.and_then(|finding| sight(finding, runs)),
         }
     }
@@ -136,7 +136,9 @@ impl Writer<'_> {
     }
 
     fn clause(&self, finding: &Finding) -> String {
-        self.with_nouns(finding, |words, nouns| words.clause(&finding.values[0], nouns, false))
+        self.with_nouns(finding, |words, nouns| {
+            words.clause(&finding.values[ORIGINAL], nouns, false)
+        })
     }
 
     fn cause(&self, finding: &Finding) -> Option<String> {
@@ -150,14 +152,15 @@ impl Writer<'_> {
         let other_run = Some(1 - main.worse?);
         // Times cannot be weighed against each other if the runs have done different amounts of work.
         let has_same_work = differences.iter().all(|it| it.rank != Rank::Work);
-        let mut opposite = differences
-            .iter()
-            .filter(|it| it.worse == other_run && (has_same_work || it.rank <= Rank::Work));
+        let is_weighty = |it: &Finding| {
+            it.rank <= Rank::Work || (has_same_work && matches!(it.row.wording, Wording::Time(_)))
+        };
+        let mut opposite = differences.iter().filter(|it| it.worse == other_run && is_weighty(it));
         let first = opposite.next()?;
         let but =
             self.with_nouns(first, |words, nouns| words.sentence(&first.values, nouns, false));
         // One rejection can make a sender give up, and then it is the smaller part of the cost.
-        match opposite.find(|it| matches!(it.row.wording, Wording::Achieved(_))) {
+        match opposite.find(|it| matches!(it.row.wording, Wording::Achieved { .. })) {
             Some(work) if first.rank == Rank::Rejection && gap(work) > gap(first) => {
                 Some(format!("But {but} {}", self.sentence(work)))
             }
@@ -182,7 +185,7 @@ impl Writer<'_> {
 
 /// Returns the number by which the counts of a finding differ.
 const fn gap(finding: &Finding) -> u64 {
-    finding.values[0].count().abs_diff(finding.values[CHANGED].count())
+    finding.values[ORIGINAL].count().abs_diff(finding.values[CHANGED].count())
 }
 
 /// Returns the word that fits all messages of both runs: "order", or else "message".

@@ -5,6 +5,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_text::{capitalized, count, grouped, times};
 
 use super::reading::RowValue;
+use crate::what_if::settled::SettledRun;
 
 /// The importance of a difference, the highest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,8 +34,9 @@ pub(super) enum Wording {
     /// A total, of which more is worse: "3 orders are lost". In `predicate`, `{is}` and `{s}` agree with the
     /// number. Without a `noun`, it counts the messages of the run.
     Count { noun: Option<&'static str>, predicate: &'static str },
-    /// The same for a total of messages, of which more is better.
-    Achieved(&'static str),
+    /// The same for a total of messages, of which more is better. `shortfall` returns the number of messages
+    /// that a run had, or was to have, and that are not in the total.
+    Achieved { predicate: &'static str, shortfall: fn(&SettledRun) -> u64 },
     /// The number of times that something bad happens.
     Times { clause: &'static str, never: &'static str, plate: &'static str },
     /// A bad state. Each array has the words for "no", then those for "yes".
@@ -112,7 +114,7 @@ impl Wording {
                     agree(predicate, number)
                 )
             }
-            Self::Achieved(predicate) => {
+            Self::Achieved { predicate, .. } => {
                 return Self::Count { noun: None, predicate }.clause(value, nouns, begins_sentence);
             }
             Self::Times { never, .. } if value.is_zero() => never.to_owned(),
@@ -122,16 +124,12 @@ impl Wording {
                 Some(length) => format!("{} {} {length}", words.clause, words.preposition),
                 None => words.never.to_owned(),
             },
-            Self::Value(clause) => {
-                return nouns.fill(clause).replacen("{}", &plain_value(value, nouns), 1);
-            }
+            Self::Value(clause) => clause.to_owned(),
         };
-        if !begins_sentence {
-            return nouns.fill(&template);
-        }
-        let text = nouns.fill(&capitalized(&template));
+        let template = if begins_sentence { capitalized(&template) } else { template };
+        let text = nouns.fill(&template.replacen("{}", &plain_value(value, nouns), 1));
         // A subject can begin with an article: "the consumer billing".
-        if text.starts_with("the ") { capitalized(&text) } else { text }
+        if begins_sentence && text.starts_with("the ") { capitalized(&text) } else { text }
     }
 
     /// Returns the few words that mark the picture of a run with this value: "3 lost".
@@ -146,7 +144,7 @@ impl Wording {
                     agree(&predicate.replace("{is} ", ""), number)
                 )
             }
-            Self::Count { noun: None, predicate } | Self::Achieved(predicate) => {
+            Self::Count { noun: None, predicate } | Self::Achieved { predicate, .. } => {
                 format!(
                     "{} {}",
                     number_or_none(number),

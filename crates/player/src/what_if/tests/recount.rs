@@ -3,7 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use windtunnel_engine::client::Activity;
 use windtunnel_engine::kernel::block_on;
+use windtunnel_engine::world::Outage;
+use windtunnel_engine::world::bucket::ObjectStore;
 use windtunnel_engine::world::results::{Downtime, RemovalCause, TrackedMessage};
 use windtunnel_query::format::spoken;
 use windtunnel_what_if::{Repeat, Script, failed_requests};
@@ -30,7 +33,7 @@ const LOSSES: [(&str, Count); 9] = [
 const DUPLICATES: [(&str, Count); 4] = [
     ("processed twice", Count::DoneTwice),
     ("stored twice", Count::StoredTwice),
-    ("used twice", Count::Diverged),
+    ("given to two messages", Count::Diverged),
     ("processed again", Count::Repeated),
 ];
 /// The counts of publishes, which leave out chunks and the renewals of locks.
@@ -47,7 +50,7 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
     let has = |part: &str| words.contains(part);
     let messages = || results.entries(Count::Published).map(|entry| entry.message);
     let other_counts = [
-        ("no answer", Count::Unanswered),
+        ("left unanswered", Count::Unanswered),
         ("out of reach", Count::Unreachable),
         ("delivered again", Count::DeliveredAgain),
     ];
@@ -68,8 +71,44 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
         |span: Option<Span>| span.filter(|it| *it > Span::ZERO).map_or("0".to_owned(), spoken);
     Some(match () {
         () if has("slowest") => time(messages().flat_map(TrackedMessage::waits).max()),
+        () if has(" finishes ") => {
+            let is_named = |name: &str| words.starts_with(&format!("The consumer {name} "));
+            let finishes = messages().flat_map(|it| it.done_by()).filter(|(stream, name)| {
+                let cluster = world.topology().cluster(stream.jetstream.first_cluster());
+                let is_there = cluster.is_some_and(|it| !has(" in ") || has(&it.name));
+                is_named(name) && is_there
+            });
+            finishes.count().to_string()
+        }
         () if has(" processed,") => {
-            messages().map(|it| it.done_by().len()).sum::<usize>().to_string()
+            messages().filter(|it| !it.done_by().is_empty()).count().to_string()
+        }
+        () if has("left over") => {
+            let replicas = streams.iter().filter_map(|it| it.best());
+            let uploads = replicas.flat_map(|it| ObjectStore::from_stream(it.stream).orphans);
+            uploads.map(|upload| upload.chunks.len()).sum::<usize>().to_string()
+        }
+        () if has("without noticing") => {
+            let rejected = results.entries(Count::Rejected);
+            rejected.filter(|it| it.message.expected_subject_seq > Some(0)).count().to_string()
+        }
+        () if has("the lock") => {
+            let mut writes: Vec<_> = messages().filter(|it| it.is_acknowledged()).collect();
+            writes.reverse();
+            if has("first") {
+                return Some(writes.first()?.client.as_deref()?.to_owned());
+            }
+            let handover = writes.windows(2).find(|pair| pair[0].client != pair[1].client);
+            time(handover.map(|pair| pair[1].published.at.since(pair[0].published.at)))
+        }
+        () if has("running servers") => {
+            (if has_had_minority(words, run) { "too few" } else { "enough" }).to_owned()
+        }
+        () if has("stuck") => {
+            let app = world.process(words.split(' ').next()?)?;
+            let is_stuck =
+                matches!(world.client(app)?.activity(), Some(Activity::Preparing { .. }));
+            (if is_stuck { "stuck" } else { "set up" }).to_owned()
         }
         () if has("dropped by a worker") => {
             messages().filter(|it| it.is_terminated).count().to_string()
@@ -96,7 +135,9 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
             stream().and_then(|it| it.best()).map_or(0, |it| it.stream.store().len()).to_string()
         }
         () if has("interrupted") => time(Some(results.longest(Downtime::FailedPublishes))),
-        () if has("without a leader") => time(Some(results.longest(Downtime::NoLeader))),
+        () if has("a leader") || has("no leader") => {
+            time(Some(results.longest(Downtime::NoLeader)))
+        }
         () if has("gives up") => {
             let given_up = results.entries(Count::GivenUp);
             time(given_up.map(|it| it.moment.at.since(it.message.published.at)).max())
@@ -125,6 +166,21 @@ fn is_about(sentence: &str, world: &World, cluster: ClusterId, name: &str) -> bo
     rest.strip_prefix("in ").is_none_or(|rest| rest.starts_with(&clusters[cluster.0].name))
 }
 
+/// Returns whether the stream of a sentence had at most half of its replicas running after some input.
+fn has_had_minority(sentence: &str, run: &SettledRun) -> bool {
+    let recorded = &run.source.run;
+    let start = World::new(recorded.topology.clone()).unwrap();
+    recorded.inputs.iter().any(|logged| {
+        let world = block_on(async |meter| {
+            recorded.replay(&start, logged.at, logged.position + 1, meter).await
+        });
+        world.streams().iter().any(|stream| {
+            is_about(sentence, &world, stream.cluster, stream.name)
+                && matches!(world.stream_outage(stream), Some(Outage::NoQuorum { .. }))
+        })
+    })
+}
+
 fn publishes(run: &SettledRun, count: Count) -> usize {
     let is_routine =
         |subject: &str| subject.starts_with("$O.") || subject.starts_with("$KV.locks.");
@@ -136,9 +192,7 @@ fn states(half: &str, value: &str) -> bool {
     let words = format!(" {} ", half.to_lowercase().replace([',', '.'], " ")).replace("twice", "2");
     let has = |word: &str| words.contains(&format!(" {word} "));
     match value {
-        "0" => {
-            words.starts_with(" no ") || has("none") || has("never") || half.contains("holds no ")
-        }
+        "0" => has("none") || has("never") || (has("no") && !half.contains("no leader")),
         "1" => has("1") || has("once"),
         _ if value.starts_with(|first: char| first.is_ascii_digit()) => {
             has(&value.replace('.', " "))
@@ -169,7 +223,7 @@ fn check(sentence: &str, runs: [&SettledRun; 2]) -> Result<bool, String> {
         return Ok(true);
     };
     let [before, after] = runs.map(|run| run.results.longest(Downtime::NoLeader));
-    if sentence.contains("without a leader") && before.max(after) < Span::secs(10) {
+    if sentence.contains("leader") && before.max(after) < Span::secs(10) {
         return Err("it is about the length of an election".to_owned());
     }
     for (half, run) in [original, changed].into_iter().zip(runs) {
@@ -215,7 +269,7 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
         );
         let mistake = match check(&verdict.sentence, runs) {
             _ if question.contains(['{', '}']) || question.contains("  ") => "a gap".to_owned(),
-            _ if is_refused => continue,
+            _ if is_refused && verdict.sentence.starts_with("The server rejects") => continue,
             Ok(true) => continue,
             Ok(false) => "the test cannot recount it".to_owned(),
             Err(mistake) => mistake,
