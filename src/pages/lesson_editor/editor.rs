@@ -53,10 +53,11 @@ pub(super) fn Findings(
     field: NodeRef<Textarea>,
     verdict: RwSignal<Option<ReviewVerdict>>,
     trial: RwSignal<Option<TrialState>>,
+    is_figure: Memo<bool>,
     reviewer: Reviewer,
 ) -> impl IntoView {
     let summary = move || match verdict.read().as_ref() {
-        Some(verdict) => lesson_editor::summary(verdict, trial.read().as_ref()),
+        Some(verdict) => lesson_editor::summary(verdict, trial.read().as_ref(), is_figure.get()),
         None if reviewer.percent.read().is_some() => String::new(),
         None => "Not checked yet. The text is checked after each edit.".to_owned(),
     };
@@ -72,10 +73,10 @@ pub(super) fn Findings(
         }
     };
     let rows = move || {
-        let mut findings = verdict.get().map(|verdict| verdict.findings).unwrap_or_default();
-        findings.extend(trial.read().iter().flat_map(TrialState::findings).cloned());
-        findings.sort();
-        findings.into_iter().map(row).collect_view()
+        let findings = verdict.read().as_ref().map(|verdict| {
+            lesson_editor::findings(verdict, trial.read().as_ref(), is_figure.get())
+        });
+        findings.unwrap_or_default().into_iter().map(row).collect_view()
     };
     view! {
         <section class="findings" aria-label="Errors and advice">

@@ -138,7 +138,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                     <DraftButtons store/>
                     {guard.notice()}
                     <Editor store field verdict/>
-                    <Findings field verdict trial reviewer/>
+                    <Findings field verdict trial is_figure=store.is_figure reviewer/>
                 </section>
                 <section class="write__beside" aria-label="Preview and help">
                     <Tabs label="Beside the draft" names=TABS selected=tab/>

@@ -136,7 +136,7 @@ impl Captions {
     }
 
     /// Returns whether a caption is about a call that fails, so that its author intends one.
-    pub(crate) fn expect_failure(&self) -> bool {
+    pub fn expect_failure(&self) -> bool {
         self.queries().any(asks_for_failure)
     }
 }

@@ -5,8 +5,9 @@ pub mod guide;
 mod trial;
 
 use windtunnel_engine::world::Role;
-use windtunnel_lesson::third_party::ReviewVerdict;
+use windtunnel_lesson::third_party::{Finding, ReviewVerdict, Severity};
 use windtunnel_lesson::{Lesson, without_mark};
+use windtunnel_text::count;
 
 pub use drafts::{Draft, DraftId, Drafts, TabDrafts};
 pub use trial::{TrialState, trial_job};
@@ -90,9 +91,52 @@ pub fn step_at(verdict: &ReviewVerdict, text: &str, caret: u32) -> Option<usize>
     Some(steps.iter().rposition(|step| step.line <= line).unwrap_or(0))
 }
 
+/// Returns the findings of a review and of the trial run after it, and those about the form of a figure.
+pub fn findings(
+    verdict: &ReviewVerdict,
+    trial: Option<&TrialState>,
+    is_figure: bool,
+) -> Vec<Finding> {
+    let mut findings = verdict.findings.clone();
+    findings.extend(trial.into_iter().flat_map(TrialState::findings).cloned());
+    if is_figure {
+        findings.extend(omitted_controls(verdict));
+    }
+    findings.sort();
+    findings
+}
+
+/// Returns advice for each control that a figure leaves out although its author has not chosen so.
+fn omitted_controls(verdict: &ReviewVerdict) -> Vec<Finding> {
+    let controls = verdict.lesson.as_ref().ok().and_then(|lesson| lesson.playground_controls());
+    let Some(controls) = controls.filter(|it| it.has_default_main) else { return Vec::new() };
+    let shown = controls.in_figure();
+    let mut advice = Vec::new();
+    for (index, control) in controls.all.iter().enumerate() {
+        if !control.actions.is_empty() && !shown.contains(&index) {
+            let what = "the figure does not show this control, only the first four; to choose, write \
+                        main below each control that it should show";
+            advice.push(Finding {
+                severity: Severity::Advice,
+                line: control.line,
+                what: what.to_owned(),
+            });
+        }
+    }
+    advice.dedup();
+    advice
+}
+
 /// Returns the result of a review, and of the trial run after it, in a sentence or two.
-pub fn summary(verdict: &ReviewVerdict, trial: Option<&TrialState>) -> String {
+pub fn summary(verdict: &ReviewVerdict, trial: Option<&TrialState>, is_figure: bool) -> String {
     if let Some(trial) = trial {
+        let omitted = if is_figure { omitted_controls(verdict).len() } else { 0 };
+        if omitted > 0 && *trial == TrialState::Finished(Vec::new()) {
+            return format!(
+                "The figure can be played, but leaves out {}.",
+                count(omitted as u64, "control")
+            );
+        }
         return trial.summary();
     }
     let errors = match verdict.errors().count() {
@@ -108,6 +152,9 @@ pub fn summary(verdict: &ReviewVerdict, trial: Option<&TrialState>) -> String {
         count => format!("{count} errors"),
     };
     match verdict.lesson {
+        Ok(_) if is_figure => {
+            format!("{errors}. A page with this block shows an error instead of the figure.")
+        }
         Ok(_) => format!("{errors}. Learners will see a warning."),
         Err(_) => {
             format!("{errors}. The file cannot be played, so the preview is not up to date.")
@@ -137,6 +184,32 @@ mod tests {
     use super::*;
     use windtunnel_lesson::TEMPLATE;
     use windtunnel_lesson::third_party::{Audience, Review};
+
+    #[test]
+    fn a_figure_gets_no_tick_if_it_leaves_out_a_control_or_has_an_error() {
+        let review = |controls: &str| {
+            let front = "---\ntitle: A\nsummary: B\ntopology:\n  us-east: n1\n---\n";
+            Review::new(&format!("{front}```controls\n{controls}```\n"), Audience::Author).finish()
+        };
+        let button = |n| format!("button: Ping {n}\ndo: nats rtt\n");
+        let five: String = (1..=5).map(button).collect();
+        let trial = TrialState::Finished(Vec::new());
+        let has_tick = |text: &str, is_figure| {
+            summary(&review(text), Some(&trial), is_figure).starts_with('✓')
+        };
+        assert!(
+            !has_tick(&five, true)
+                && has_tick(&five, false)
+                && has_tick(&format!("{five}main\n"), true)
+        );
+        let lines: Vec<u32> =
+            findings(&review(&five), Some(&trial), true).iter().map(|it| it.line).collect();
+        assert_eq!(lines, [16]);
+
+        let wrong = review("button: Crash\ndo: fault crash biler\n");
+        assert!(summary(&wrong, None, true).ends_with("instead of the figure."));
+        assert!(summary(&wrong, None, false).ends_with("a warning."));
+    }
 
     #[test]
     fn a_file_is_named_after_the_title() {

@@ -57,7 +57,7 @@ pub async fn trial_run(playground: &Lesson, meter: &Meter) -> Result<TrialOutcom
         playground.build_world_with(meter, |line, world| needs.note_line(line, world)).await?;
     let queries = Queries::new(playground);
     let limit = meter.total() + MAX_FIRST_WORK;
-    let commands = Commands::default();
+    let commands = Commands::new(playground);
     let mut trial = Trial { controls, start, needs, queries, commands, meter, limit };
     let uses = plan::uses(controls);
     for plan in plan::first(&uses) {

@@ -84,6 +84,20 @@ fn a_command_with_a_name_that_never_exists_is_warned_of() {
 }
 
 #[test]
+fn a_publish_that_nothing_ever_takes_is_warned_of() {
+    let button = |command: &str| shop("", "", &format!("button: Try|do: nats pub {command}"));
+    assert_warns(&button("-J order.new x"), "button: Try", "orders.>");
+    assert_warns(&button("order.new x"), "button: Try", "never reached a stream");
+    assert_silent(&button("orders.new x"));
+    let add = "||button: Add|do: nats stream add LATER --subjects later --defaults";
+    assert_silent(&button(&format!("-J later 'n {{results published + 1}}'{add}")));
+    assert_silent(
+        &button("news x").replace("apps:", "apps:\n  reader: us-east subscriber subject=news"),
+    );
+    assert_silent(&button("-J news x").replace("key config size exists", "results rejected"));
+}
+
+#[test]
 fn deleting_a_broken_copy_does_not_repair_it() {
     let delete = "button: Delete|do: cli-eu-west> nats stream rm ALL --force";
     assert_warns(&shop(SOURCE, "--source ORDERS-US", delete), "add ALL", "domain us-east");

@@ -33,6 +33,8 @@ pub struct Controls {
     pub all: Vec<Control>,
     /// The conditions of each line `spent:`. The experiment is spent once all conditions of one line hold.
     pub spent_when: Vec<Vec<Condition>>,
+    /// True if the author has marked no control as `main`, so that the first few are.
+    pub has_default_main: bool,
 }
 
 /// A control, or a heading between controls.

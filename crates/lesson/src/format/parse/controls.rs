@@ -127,7 +127,8 @@ impl<'a> Entry<'a> {
 /// Parses the lines of a block, which has no blank lines or comments any more.
 pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
     let entries: Vec<Entry<'_>> = lines.iter().map(Entry::new).collect();
-    let mut controls = Controls { all: Vec::new(), spent_when: Vec::new() };
+    let mut controls =
+        Controls { all: Vec::new(), spent_when: Vec::new(), has_default_main: false };
     for group in entries.chunk_by(|_, next| DETAILS.contains(&next.key)) {
         if group[0].key == SPENT {
             let conditions = parse_spent(group, &controls)?;
@@ -140,7 +141,8 @@ pub(super) fn read(lines: &[Line<'_>]) -> ParseResult<Controls> {
             bail!(extra.line, "the limit is {MAX_CONTROLS} controls");
         }
     }
-    if controls.all.iter().all(|control| !control.is_main) {
+    controls.has_default_main = controls.all.iter().all(|control| !control.is_main);
+    if controls.has_default_main {
         let copies = controls.all.chunk_by_mut(|one, next| one.line == next.line);
         let usable = copies.filter(|it| it[0].kind.is_interactive());
         for control in usable.take(DEFAULT_MAIN_CONTROLS).flatten() {
