@@ -41,6 +41,7 @@ fn plain_outside_quotes(line: &str) -> String {
         match (open_quote, c) {
             (Some(open), _) if c == open => open_quote = None,
             (Some(_), _) => {}
+            (None, '\'' | '"') if result.ends_with('\\') => {}
             // After a letter, it is an apostrophe.
             (None, '\'' | '"') if !result.ends_with(char::is_alphanumeric) => open_quote = Some(c),
             (None, _) if ZERO_WIDTH.contains(&c) => continue,
@@ -84,7 +85,7 @@ mod tests {
 
     #[test]
     fn prose_and_payloads_keep_their_spaces() {
-        let text = "---\ntitle: Quoi\u{a0}?\n---\nMr.\u{a0}X\n```run\nnats pub a 'b\u{a0}c'\n```";
+        let text = "---\ntitle: Quoi\u{a0}?\n---\nMr.\u{a0}X\n```run\npub 'b'\\''s\u{a0}c'\n```";
         assert_eq!(plain_lines(text).join("\n"), text);
     }
 }
