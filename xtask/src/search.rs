@@ -75,6 +75,11 @@ const SEARCHES: &[Search] = &[
         program: Program::Tests { target: ALL, filter: "tooltips_are_true" },
     },
     Search {
+        name: "talks",
+        about: "random use of a playground becomes a talk that ends the same, or says that it does not",
+        program: Program::Tests { target: ALL, filter: "becomes_a_talk_that_ends" },
+    },
+    Search {
         name: "mirrors",
         about: "mirrors and sources survive faults",
         program: Program::Tests { target: SWARM, filter: "mirrors::" },

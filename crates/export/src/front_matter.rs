@@ -87,11 +87,9 @@ pub fn app_definition(spec: &ClientSpec) -> Option<String> {
                 settings.push((name, value));
             }
         }
-        // In a file, a worker creates its consumer unless this says otherwise.
-        let says_create = settings.iter().any(|(name, _)| *name == "create");
-        if !says_create && matches!(behaviour, Behaviour::Worker(worker) if worker.create.is_none())
-        {
-            settings.push(("create", "no".to_owned()));
+        // A worker that creates no consumer has no values for the settings of one.
+        if matches!(behaviour, Behaviour::Worker(worker) if worker.create.is_none()) {
+            settings.retain(|(_, value)| !value.is_empty());
         }
         behaviour.kind()
     } else if let Some((subject, text)) = spec.publishes.clone() {

@@ -14,6 +14,7 @@ use windtunnel_engine::kernel::{Time, Work};
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_engine::world::{Input, Role, World};
 use windtunnel_export::app_definition;
+use windtunnel_query::apps::calls::only_reads;
 use windtunnel_text::escaped;
 
 use super::recording::{GivenInput, Recording};
@@ -69,12 +70,18 @@ struct Match {
     console: Session,
 }
 
-impl From<&ConsoleEntry> for TypedLine {
-    fn from(entry: &ConsoleEntry) -> Self {
-        let (client, text) = entry.prompt();
-        let text = text.trim_end_matches(" &").to_owned();
-        Self { position: entry.position, client: client.to_owned(), text }
+/// Returns the lines of a console, except those that have asked a question: in a talk, they would fail.
+pub(super) fn typed_lines<'a>(entries: impl Iterator<Item = &'a ConsoleEntry>) -> Vec<TypedLine> {
+    let mut entries = entries.peekable();
+    let mut lines = Vec::new();
+    while let Some(entry) = entries.next() {
+        if !entry.is_answer && entries.peek().is_none_or(|next| !next.is_answer) {
+            let (client, text) = entry.prompt();
+            let text = text.trim_end_matches(" &").to_owned();
+            lines.push(TypedLine { position: entry.position, client: client.to_owned(), text });
+        }
     }
+    lines
 }
 
 /// Returns the actions of a recording, in order.
@@ -85,26 +92,47 @@ pub(super) async fn actions(recording: &Recording, typed: &[TypedLine]) -> Vec<A
         if explained.contains(&index) {
             continue;
         }
-        let mut action =
-            Action { input: index, at: given.world.now(), title: title(given), command: None };
-        if let Some(found) = best_match(recording, index, typed).await {
-            // The earlier inputs of a command only prepare its last one.
-            action.title = title(&recording.inputs[found.inputs.last().copied().unwrap_or(index)]);
+        let mut action = Action {
+            input: index,
+            at: given.world.now(),
+            title: title(&given.input),
+            command: command_outside_console(given),
+        };
+        if let Some(found) = best_match(recording, index, typed).await
+            && (found.is_exact || action.command.is_none())
+        {
+            // A command may add a console first, and look things up before and after its change.
+            let caused = found.inputs.iter().map(|index| &recording.inputs[*index].input);
+            if let Some(main) =
+                caused.max_by_key(|it| (matches!(it, Input::Call { .. }), !only_reads(it)))
+            {
+                action.title = title(main);
+            }
             explained.extend(found.inputs);
             let next = (index + 1..recording.inputs.len()).find(|it| !explained.contains(it));
             let world_then = next.map_or(&recording.end, |next| &recording.inputs[next].world);
-            let is_background = found.console.is_running(world_then);
-            action.command = Some(Command { block: "run", line: found.line, is_background });
-        } else {
-            action.command = command_outside_console(given);
+            action.command = Some(Command::new(found.line, found.console.is_running(world_then)));
         }
         actions.push(action);
     }
     actions
 }
 
-fn title(given: &GivenInput) -> String {
-    let text = match &given.input {
+impl Command {
+    /// Creates the command for a line of the console. In a `fault` block, the checker notices a fault that is
+    /// impossible, but that block knows neither quotes nor comments.
+    fn new(line: String, is_background: bool) -> Self {
+        let is_plain = |words: &&str| words.split(' ').all(|word| quote(word) == word);
+        match line.strip_prefix("fault ").filter(is_plain) {
+            Some(words) => Self { block: "fault", line: words.to_owned(), is_background: false },
+            None => Self { block: "run", line, is_background },
+        }
+    }
+}
+
+fn title(input: &Input) -> String {
+    let text = match input {
+        Input::SetBehaviour { client, .. } => format!("the settings of {client} change"),
         Input::AddClient(spec) if spec.role == Role::Program => {
             format!("the program {}", spec.name)
         }
@@ -140,12 +168,22 @@ async fn best_match(recording: &Recording, index: usize, typed: &[TypedLine]) ->
             best = Some(found);
         }
     }
+    if best.is_some() {
+        return best;
+    }
     // A click makes no lookups, so its echo causes other inputs, with the same effect.
-    best.or_else(|| {
-        let line = echo(given)?;
+    [echo(given), api_request(&given.input)].into_iter().flatten().find_map(|line| {
         let (console, _) = submit(&line, &given.world)?;
         Some(Match { line, inputs: vec![index], is_exact: false, console })
     })
+}
+
+/// Returns a call to the JetStream API as a plain request. That can carry a configuration for which the CLI
+/// would need a file.
+fn api_request(input: &Input) -> Option<String> {
+    let Input::Call { client, call: Call::Api { subject, body } } = input else { return None };
+    let request = LineBuilder::new("nats request").template_arg(subject).template_arg(body).build();
+    Some(format!("{}> {request}", quote(client)))
 }
 
 impl Match {
@@ -271,7 +309,7 @@ fn without_file(input: &Input) -> Input {
     input
 }
 
-/// Returns the line of an `app` or `set` block, for the inputs that no line of the console causes.
+/// Returns the line of an `app` or `set` block. These can say more about an app than the console can.
 fn command_outside_console(given: &GivenInput) -> Option<Command> {
     let (block, line) = match &given.input {
         Input::AddClient(spec) => ("app", format!("{} {}", spec.name, app_definition(spec)?)),

@@ -23,18 +23,14 @@ use windtunnel_text::count;
 use windtunnel_what_if::RecordedRun;
 
 use crate::player::Player;
-use commands::{Action, TypedLine};
+use commands::{Action, TypedLine, typed_lines};
 use recording::Recording;
-use writer::Outline;
+use writer::{Outline, TIMINGS, TalkFile};
 
 /// The most actions. With more, a step could exceed the format's limit of conditions.
 const MAX_ACTIONS: usize = 75;
 /// The most omitted actions, and the most differences, that the notes name.
 const MAX_NAMED: usize = 4;
-/// The unit of waits that are easy to read and to edit.
-const ROUND_WAIT: Span = Span::millis(100);
-const EXACT_WAIT: Span = Span::nanos(1);
-
 /// A run as a talk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TalkDraft {
@@ -65,7 +61,7 @@ pub fn talk_job(player: &Player) -> Job<Result<TalkDraft, String>> {
         run: playback.run(),
         end: playback.end_time(),
         file: playback.lesson_or_playground().cloned(),
-        typed: playback.console_entries().map(TypedLine::from).collect(),
+        typed: typed_lines(playback.console_entries()),
     };
     Job::new(Meter::default(), async move |meter| source.draft(meter).await)
 }
@@ -155,18 +151,12 @@ impl Source {
         let end = &recording.end;
         let mut outline = Outline { topology, setup, draw, began, actions, ended: end.now() };
 
-        let mut file = outline.write(ROUND_WAIT);
-        let mut replay = play(&file.text, end, meter).await;
-        if !replay.is_same() {
-            file = outline.write(EXACT_WAIT);
-            replay = play(&file.text, end, meter).await;
-        }
+        let (mut file, mut replay) = best_file(&outline, end, meter).await;
         // A command is impossible if it needs what was left out, such as the crash of a program.
         if let Replay::Failed(errors) = &replay
             && outline.omit(errors.iter().filter_map(|error| file.action_in_line(error.line)))
         {
-            file = outline.write(EXACT_WAIT);
-            replay = play(&file.text, end, meter).await;
+            (file, replay) = best_file(&outline, end, meter).await;
         }
         let omitted = outline.actions.iter().filter(|action| action.command.is_none());
         let mut omitted: Vec<String> = omitted.map(|action| action.title.clone()).collect();
@@ -196,6 +186,24 @@ impl Source {
         let commands = actions.into_iter().filter_map(|Action { command, .. }| command);
         Ok((self.run.topology.clone(), commands.map(|command| command.line).collect()))
     }
+}
+
+/// Returns the first file of `TIMINGS` that ends as the run does, or else the first that has no errors.
+async fn best_file(outline: &Outline, end: &World, meter: &Meter) -> (TalkFile, Replay) {
+    let [first, others @ ..] = TIMINGS;
+    let mut best_file = outline.write(first);
+    let mut best_replay = play(&best_file.text, end, meter).await;
+    for timing in others {
+        if best_replay.is_same() {
+            break;
+        }
+        let file = outline.write(timing);
+        let replay = play(&file.text, end, meter).await;
+        if replay.is_same() || matches!(best_replay, Replay::Failed(_)) {
+            (best_file, best_replay) = (file, replay);
+        }
+    }
+    (best_file, best_replay)
 }
 
 /// Checks a talk as the editor does, plays it, and compares its last world with `end`.

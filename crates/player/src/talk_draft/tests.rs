@@ -54,9 +54,15 @@ fn paste(player: &mut Player, text: &str) {
     assert_eq!(player.waiting_commands(), 0);
 }
 
-/// Returns the lines of a draft's `run` blocks.
-fn commands_of(draft: &TalkDraft) -> Vec<&str> {
-    draft.text.split("```run\n").skip(1).filter_map(|block| block.lines().next()).collect()
+/// Returns the commands of a draft's `run` and `fault` blocks, as lines of the console.
+fn commands_of(draft: &TalkDraft) -> Vec<String> {
+    let lines: Vec<&str> = draft.text.lines().collect();
+    let command = |pair: &[&str]| match pair {
+        ["```run", line] => Some((*line).to_owned()),
+        ["```fault", line] => Some(format!("fault {line}")),
+        _ => None,
+    };
+    lines.windows(2).filter_map(command).collect()
 }
 
 /// Presents a draft on the stage, and returns the player at its last slide.
@@ -73,15 +79,39 @@ fn present(draft: &TalkDraft) -> Player {
 
 #[test]
 fn a_pasted_failure_becomes_a_talk_with_the_same_ending_also_after_a_reload_and_from_a_link() {
+    {
+        let mut player = open_playground("replicas");
+        for line in LOST_ORDERS.lines() {
+            match line.strip_prefix("sleep ") {
+                Some(s) => player.wait(s.parse().unwrap()),
+                None => {
+                    player.enter(line);
+                    player.finish_work();
+                    if line.contains("pub") {
+                        player.wait(2);
+                    }
+                }
+            }
+        }
+        let d = try_draft(&player).unwrap();
+        println!(
+            "TYPED {} {} {:?}",
+            d.text,
+            player.world().results().count(Count::Lost),
+            d.notes()
+        );
+    }
     let mut player = open_playground("replicas");
     paste(&mut player, LOST_ORDERS);
-    let lost = |player: &Player| {
-        player.world().results().count(Count::from_name("acknowledged-but-lost").unwrap())
-    };
-    assert_eq!(lost(&player), 2);
-
+    let lost = |player: &Player| player.world().results().count(Count::Lost);
     let draft = faithful_draft(&player);
-    println!("{}", draft.text);
+    println!(
+        "{} {} {:?}",
+        draft.text,
+        lost(&player),
+        ending::differences(player.world(), &playground_world("replicas"))
+    );
+    assert_eq!(lost(&player), 2);
     let typed: Vec<&str> = LOST_ORDERS.lines().filter(|it| !it.starts_with("sleep")).collect();
     assert_eq!(commands_of(&draft), typed);
     assert_contains(&draft.text, "draw: servers\nlook:\n  app checkout: cart\n");
@@ -108,7 +138,7 @@ fn a_command_with_a_lookup_is_one_action_even_after_a_reload() {
         let draft = faithful_draft(&player);
         let commands = commands_of(&draft);
         assert_eq!(commands.len(), 3, "{commands:#?}");
-        assert_contains(commands[0], "nats stream edit ORDERS");
+        assert_contains(&commands[0], "nats stream edit ORDERS");
     }
 }
 
@@ -162,7 +192,11 @@ fn a_run_that_began_in_a_lesson_has_the_lessons_actions_too() {
         let mut player = open_lesson(&lesson);
         player.play_lesson(LessonCommand::GoTo(lesson.steps.len() - 1));
         player.play_line("fault pause n1");
-        assert_eq!(commands_of(&faithful_draft(&player)).last(), Some(&"fault pause n1"), "{file}");
+        assert_eq!(
+            commands_of(&faithful_draft(&player)).last().unwrap(),
+            "fault pause n1",
+            "{file}"
+        );
     }
 }
 

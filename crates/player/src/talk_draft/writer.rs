@@ -19,6 +19,24 @@ const HEAD: &str = "---\ntitle: My talk\nsummary: Say here what the talk is abou
 const FIRST_STEP: &str = "---\n\n## The beginning\n\nSay here what the audience sees.\n";
 const PARAGRAPH: &str = "\nSay here what has happened.\n";
 
+/// The ways to write the waits, the most readable first. A wait ends with the first event of its last
+/// instant, whereas a user mostly acts after all of them; padding makes up for that.
+pub(super) const TIMINGS: [Timing; 4] = [
+    Timing { unit: Span::millis(100), is_padded: false },
+    Timing { unit: Span::millis(100), is_padded: true },
+    Timing { unit: Span::nanos(1), is_padded: false },
+    Timing { unit: Span::nanos(1), is_padded: true },
+];
+
+/// A way to write the waits.
+#[derive(Clone, Copy)]
+pub(super) struct Timing {
+    /// The times of actions are rounded to multiples of this.
+    unit: Span,
+    /// True if each wait is one `unit` longer.
+    is_padded: bool,
+}
+
 /// The contents of a talk.
 pub(super) struct Outline {
     /// The world before `setup`.
@@ -34,6 +52,8 @@ pub(super) struct Outline {
 pub(super) struct TalkFile {
     pub(super) text: String,
     pub(super) steps: usize,
+    /// The sum of the waits in the last step.
+    elapsed: Span,
     /// The index of the action in each line that has a command.
     action_lines: BTreeMap<u32, usize>,
 }
@@ -46,34 +66,30 @@ struct Cue<'a> {
 }
 
 impl Outline {
-    /// Writes the file. The times of its actions are rounded to multiples of `unit`.
-    pub(super) fn write(&self, unit: Span) -> TalkFile {
+    pub(super) fn write(&self, Timing { unit, is_padded }: Timing) -> TalkFile {
         let world = starting_world(&self.topology, &self.setup);
         let text = format!("{HEAD}{}{world}{FIRST_STEP}", self.draw.front_matter());
-        let mut file = TalkFile { text, steps: 1, action_lines: BTreeMap::new() };
-        let offset = |at: Time| (at.since(self.began).0 + unit.0 / 2) / unit.0 * unit.0;
+        let mut file =
+            TalkFile { text, steps: 1, elapsed: Span::ZERO, action_lines: BTreeMap::new() };
+        let rounded = |at: Time| (at.since(self.began).0 + unit.0 / 2) / unit.0 * unit.0;
+        let wait = |from: Time, to: Time| {
+            let padding = if is_padded && from < to { unit.0 } else { 0 };
+            Span(rounded(to).saturating_sub(rounded(from)) + padding)
+        };
         let cues = self.cues();
         let step_starts = step_starts(&cues);
-        // The first step has no wait, which would pass before the speaker's first press.
-        let (mut step_began, mut now) = (0, 0);
         for (n, cue) in cues.iter().enumerate() {
             if step_starts.contains(&n) {
-                file.text += &format!("\n## {}\n", heading(&cue.action.title));
-                file.steps += 1;
-                step_began = now;
+                file.begin_step(&cue.action.title);
             }
-            if offset(cue.action.at) > now {
-                now = offset(cue.action.at);
-                file.add_wait(Span(now - step_began));
+            // A wait in the opening step would pass before the speaker's first press.
+            if n == 0 {
+                file.add_wait(wait(self.began, cue.action.at));
             }
             file.add_command(cue);
             let next = cues.get(n + 1);
+            file.add_wait(wait(cue.action.at, next.map_or(self.ended, |next| next.action.at)));
             if next.is_none() || step_starts.contains(&(n + 1)) {
-                let step_end = offset(next.map_or(self.ended, |next| next.action.at));
-                if step_end > now {
-                    now = step_end;
-                    file.add_wait(Span(now - step_began));
-                }
                 file.text += PARAGRAPH;
             }
         }
@@ -109,16 +125,19 @@ fn step_starts(cues: &[Cue<'_>]) -> BTreeSet<usize> {
     starts.into_iter().take(MAX_LESSON_STEPS - 2).chain([0]).collect()
 }
 
-/// Returns the heading for the title of an action. A name at its beginning keeps its case.
-fn heading(title: &str) -> String {
-    let begins_with_word = ["the ", "all ", "each "].iter().any(|word| title.starts_with(word));
-    if begins_with_word { capitalized(title) } else { title.to_owned() }
-}
-
 impl TalkFile {
     /// Returns the index of the action whose command is in a line, counted from 1.
     pub(super) fn action_in_line(&self, line: u32) -> Option<usize> {
         self.action_lines.get(&line).copied()
+    }
+
+    fn begin_step(&mut self, title: &str) {
+        // A name at the beginning keeps its case.
+        let begins_with_word = ["the ", "all ", "each "].iter().any(|word| title.starts_with(word));
+        let heading = if begins_with_word { capitalized(title) } else { title.to_owned() };
+        self.text += &format!("\n## {heading}\n");
+        self.steps += 1;
+        self.elapsed = Span::ZERO;
     }
 
     fn add_command(&mut self, Cue { index, command, .. }: &Cue<'_>) {
@@ -128,11 +147,15 @@ impl TalkFile {
         self.text += &format!("{}{suffix}\n```\n", command.line);
     }
 
-    /// Adds a wait until the step has lasted for `elapsed`.
-    fn add_wait(&mut self, elapsed: Span) {
-        let duration = go_duration(elapsed.as_nanos());
-        let limit =
-            if elapsed > DEFAULT_TIMEOUT { format!("within: {duration}\n") } else { String::new() };
-        self.text += &format!("\n```until\nelapsed >= {duration}\n{limit}```\n");
+    fn add_wait(&mut self, wait: Span) {
+        if wait == Span::ZERO {
+            return;
+        }
+        self.elapsed = self.elapsed + wait;
+        self.text += &format!("\n```until\nelapsed >= {}\n", go_duration(self.elapsed.as_nanos()));
+        if wait > DEFAULT_TIMEOUT {
+            self.text += &format!("within: {}\n", go_duration(wait.as_nanos()));
+        }
+        self.text += "```\n";
     }
 }
