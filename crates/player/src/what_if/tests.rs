@@ -305,7 +305,7 @@ fn the_pictures_of_many_regions_have_only_those_of_the_answer_and_are_not_shrunk
 
 #[test]
 fn a_frozen_leader_loses_its_lock_unawares_but_a_restarted_one_does_not() {
-    for (title, is_unaware) in [("Freeze instead of crash", true), ("Fault duration", false)] {
+    for (title, is_unaware) in [("Pause instead of crash", true), ("Fault duration", false)] {
         let mut page = Page::for_lesson("talks/two-candidates.md");
         let rows = page.what_if.menu(&page.player).rows;
         let row = rows.into_iter().find(|row| row.title == title).unwrap();

@@ -43,12 +43,12 @@ pub static FAULT_LENGTH: ChangeKind = ChangeKind {
 /// Pauses a process for a time, in the place of its crash.
 pub static FREEZE: ChangeKind = ChangeKind {
     name: "freeze",
-    title: "Freeze instead of crash",
+    title: "Pause instead of crash",
     value_type: LENGTH,
     ready: &["1 s", "10 s", "1 min"],
-    label: Wording::Text("with a freeze of {} instead"),
-    question: Wording::Text("{thing} had been a freeze of {}"),
-    note: "A frozen process keeps its memory. By the time it resumes, the others may have moved on.",
+    label: Wording::Text("with a pause of {} instead"),
+    question: Wording::Text("{thing} had been a pause of {}"),
+    note: "A paused process keeps its memory. By the time it resumes, the others may have moved on.",
     scope: Scope::Run { thing: Thing::Fault, visit: freeze },
 };
 
@@ -300,7 +300,7 @@ pub(super) fn noun_phrase(inputs: &[Option<&Input>]) -> Option<String> {
         kind if *kind == POWER_CUT => "the power cut in",
         kind if *kind == STOP => "the shutdown of",
         kind if *kind == LAME_DUCK => "the graceful shutdown of",
-        kind if *kind == PAUSE => "the freeze of",
+        kind if *kind == PAUSE => "the pause of",
         kind if *kind == LOSE_ACK => "the lost ack of",
         kind if kind.target == FaultTarget::Sides => return Some("the network split".to_owned()),
         _ if breaks_links(fault) => {
