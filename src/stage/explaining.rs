@@ -5,6 +5,7 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use web_sys::PointerEvent;
+use windtunnel_model::Explanation;
 use windtunnel_panels::explain::Pointer;
 use windtunnel_player::PlayerCommand;
 
@@ -19,9 +20,8 @@ const TITLED: &str = "[data-press], [data-switch], [data-fold]";
 
 /// Explains the part of the stage below a resting pointer.
 #[component]
-pub(super) fn PartTooltip(zoom: Zoom) -> impl IntoView {
+pub(super) fn PartTooltip(zoom: Zoom, explanation: Memo<Option<Explanation>>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let explanation = Memo::new(move |_| player.model.read().explanation.clone());
     let timer = StoredValue::new(None::<TimeoutHandle>);
     let ask = move |pointer| player.dispatch(PlayerCommand::Ask(pointer));
     let cancel = move || {

@@ -21,7 +21,7 @@ use leptos::prelude::*;
 use windtunnel_engine::world::ClusterId;
 use windtunnel_model::{Stage as Picture, px};
 use windtunnel_player::PlayerCommand;
-use windtunnel_shapes::{background, motion, topology, view_box};
+use windtunnel_shapes::{asked_part, background, motion, topology, view_box};
 
 use super::actions::link_sliders::StageLinkSliders;
 use super::state::handle::PlayerHandle;
@@ -40,6 +40,7 @@ pub(crate) fn Stage() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let dropping = Dropping::watch();
     let picture = Memo::new(move |_| player.model.read().stage.clone());
+    let explanation = Memo::new(move |_| player.model.read().explanation.clone());
     let zoom = Zoom::new(player, picture);
     let pan_zoom = PanZoom::new(zoom);
     let gestures = Gestures::new(zoom, pan_zoom);
@@ -104,6 +105,7 @@ pub(crate) fn Stage() -> impl IntoView {
             <g class="stage__picture" class:glides=glides style:transform=transform>
                 <g aria-hidden="true">
                     <Drawing class="motion" shapes=move || player.motion.with(motion)/>
+                    <Drawing shapes=move || Vec::from_iter(explanation.read().as_ref().map(asked_part))/>
                 </g>
                 // The inspector has the same sliders, and covers nothing.
                 <Show when=move || player.presenting.get()><StageLinkSliders/></Show>
@@ -123,7 +125,7 @@ pub(crate) fn Stage() -> impl IntoView {
         >
             {drawing}
             <ZoomControls zoom=zoom/>
-            <PartTooltip zoom=zoom/>
+            <PartTooltip zoom=zoom explanation=explanation/>
         </div>
     }
     .into_any()

@@ -94,7 +94,6 @@ fn a_damaged_message_has_a_crack_and_says_where() {
     world.run_until(world.now() + Span::secs(1));
     let leader = world.stream(ClusterId(0), "ORDERS").unwrap().leader();
     let follower = world.servers().map(|(id, ..)| id).find(|id| Some(*id) != leader).unwrap();
-    let short = world.short_name(follower).to_owned();
     let entity = Entity::Server(follower);
     let label = "Damage a stored message";
     let offered = faults::build(&world, Some(&entity)).more;
@@ -106,5 +105,5 @@ fn a_damaged_message_has_a_crack_and_says_where() {
     let cells = stage.stream_rows.iter().flat_map(|row| row.message_cells());
     let marked: Vec<_> = cells.filter(|cell| cell.kind == CellKind::Damaged).collect();
     assert_eq!(marked.len(), 1);
-    assert_eq!((marked[0].seq, marked[0].facts.unreadable_on.as_ref()), (2, Some(&short)));
+    assert_eq!((marked[0].seq, marked[0].facts.unreadable_on), (2, Some(follower)));
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::results::{Count, RemovalCause};
 use windtunnel_query::Entity;
@@ -101,8 +102,8 @@ pub struct CellFacts {
     pub lifetime: Option<Limit>,
     /// The recorded reason for the removal of the message.
     pub removal: Option<RemovalCause>,
-    /// The name of a server that cannot read the message from its disk.
-    pub unreadable_on: Option<String>,
+    /// A server that cannot read the message from its disk.
+    pub unreadable_on: Option<ProcId>,
 }
 
 impl Cell {

@@ -307,6 +307,10 @@ fn classify_routed(message: &Message) -> Class {
     if subject.starts_with("$JSC.R.") {
         return Class::ControlReply;
     }
+    // The reply to a direct get, which no app has published.
+    if subject.starts_with("_INBOX.") && message.header("Nats-Sequence").is_some() {
+        return Class::Deliver;
+    }
     classify_reply(message).unwrap_or_else(|| classify_published(message))
 }
 

@@ -43,8 +43,13 @@ pub(super) fn title(
     }
 }
 
-pub(super) fn describe_cell(cell: &Cell, is_unreachable: bool) -> Vec<String> {
-    let CellFacts { last_seq, lifetime, removal, unreadable_on, .. } = &cell.facts;
+/// `unreadable_on` is the name of the server that cannot read the message, if that server is drawn.
+pub(super) fn describe_cell(
+    cell: &Cell,
+    is_unreachable: bool,
+    unreadable_on: Option<&str>,
+) -> Vec<String> {
+    let CellFacts { last_seq, lifetime, removal, .. } = &cell.facts;
     if last_seq.is_some() {
         // The chunks of other uploads may lie between the first and the last.
         let what = if cell.kind == CellKind::Orphan {
@@ -70,7 +75,7 @@ pub(super) fn describe_cell(cell: &Cell, is_unreachable: bool) -> Vec<String> {
     if !is_told && (!is_plain || sentences.is_empty()) {
         sentences.push(state(cell.kind, Extent::One));
     }
-    sentences.extend(unreadable_on.iter().map(|it| format!("{it} cannot read it from its disk.")));
+    sentences.extend(unreadable_on.map(|it| format!("{it} cannot read it from its disk.")));
     sentences.extend(cell.harm.map(|harm| meaning(harm).to_owned()));
     if cell.differs {
         sentences.push(
@@ -136,6 +141,9 @@ const fn subject(extent: Extent) -> (&'static str, &'static str) {
 
 /// Returns the sentence for the kind of a cell or bar.
 fn state(kind: CellKind, extent: Extent) -> String {
+    if (kind, extent) == (CellKind::Gap, Extent::All) {
+        return "None of them is stored here.".to_owned();
+    }
     let (subject, is) = subject(extent);
     let state = match kind {
         CellKind::Live | CellKind::Current | CellKind::Old | CellKind::Tombstone => "stored",

@@ -6,8 +6,8 @@ use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::{Holder, MessageStatus};
 use windtunnel_model::{
-    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, Packet, ServerHex,
-    Sign, Stage, StreamRole, StreamRow,
+    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, MarkCount, Packet,
+    ServerHex, Sign, Stage, StreamRole, StreamRow,
 };
 use windtunnel_query::Entity;
 use windtunnel_query::format::time_left;
@@ -33,7 +33,8 @@ impl Explainer<'_> {
                 let server = cell.facts.server.as_deref();
                 let mut title = message_words::title(&seqs, cell.kind, &row.name.text, server);
                 title.extend(cell.harm.map(|it| format!(": {}", it.state())));
-                (title, describe_cell(cell, is_unreachable))
+                let damaged = cell.facts.unreadable_on.and_then(|it| drawn_name(self.stage, it));
+                (title, describe_cell(cell, is_unreachable, damaged))
             }
             Part::Bar { row, bar, server, is_unreachable } => {
                 let name = server.and_then(|it| drawn_name(self.stage, it));
@@ -45,7 +46,8 @@ impl Explainer<'_> {
             Part::Consumer(it) => (consumer_title(it), consumer(it)),
             Part::Pointer(it) => (consumer_title(it), pointer(it)),
             Part::Mark(consumer, mark) => {
-                let name = consumer_name(consumer).unwrap_or("a consumer");
+                let name = consumer_name(consumer).map(|it| format!("consumer {it}"));
+                let name = name.as_deref().unwrap_or("a consumer");
                 (format!("{}, for {name}", messages(&mark.seqs)), self.mark(consumer, mark))
             }
             Part::App(app) => {
@@ -101,7 +103,10 @@ impl Explainer<'_> {
     fn mark(self, consumer: &ConsumerMark, mark: &LaneMark) -> Vec<String> {
         let words = mark.state.style().words;
         if mark.seqs.start() != mark.seqs.end() {
-            let Some(count) = mark.count else { return vec![format!("All of them: {words}.")] };
+            let all = MarkCount::Exact((mark.seqs.end() - mark.seqs.start()).saturating_add(1));
+            let Some(count) = mark.count.filter(|it| *it != all) else {
+                return vec![format!("All of them: {words}.")];
+            };
             let mut counts = vec![format!("{count} {words}")];
             for (state, count) in &mark.others {
                 counts.push(format!("{} {}", grouped(*count), state.style().words));

@@ -297,7 +297,7 @@ fn add_transfer(cx: StageContext<'_>, transfer: &ObjectTransfer, card: &mut AppP
         TransferProgress::NotReceived => ("Failed".to_owned(), "", Tone::Fault),
     };
     let status = format!("{brief}{second_clause}");
-    card.details.push(format!("{verb} {name} ({status})"));
+    card.details.push(format!("{verb} {name}: {status}"));
     let Some(activity) = card.activity.take() else { return };
     if card.rect.h <= TWO_LINE_CARD_HEIGHT {
         let is_checked =

@@ -38,7 +38,6 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
         return;
     }
     let text = parts.join(", ");
-    card.details.push(text.clone());
     // The answer to a call of a bucket says more than this count, which includes the first try of a create
     // that succeeds after a delete. So figures and the narrow cards of one flow leave it out.
     let call = world.client(card.process).and_then(last_call);
@@ -47,6 +46,7 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     {
         return;
     }
+    card.details.push(format!("publishes so far: {text}"));
     let right = card.button.as_ref().map_or(card.rect.right() - PAD, |button| button.rect.x - GAP);
     let at = Point::new(right, card.name.at.y);
     let label = |text| Label::new(text, at, TextStyle::Strong, Tone::Deliver).anchored(Anchor::End);

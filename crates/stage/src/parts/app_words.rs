@@ -6,6 +6,7 @@ use windtunnel_engine::client::object::{self, ObjectResult};
 use windtunnel_engine::client::{
     Activity, Behaviour, Call, CallOutcome, Client, Delivery, OpRecord,
 };
+use windtunnel_engine::jetstream::consumer::Consumer;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{ClientSpec, Role, World};
@@ -241,8 +242,8 @@ pub(super) fn failed_write(op: &OpRecord) -> Option<&'static str> {
     }
 }
 
-/// Returns the sequences that an app has fetched by hand and not answered, unless their consumer no longer
-/// waits for an answer.
+/// Returns the sequences that an app has fetched by hand and not answered, unless their consumer is done
+/// with them.
 fn held_by_hand(world: &World, app: ProcId) -> Vec<u64> {
     let (Some(client), Some(cluster)) = (world.client(app), world.cluster_of(app)) else {
         return Vec::new();
@@ -253,9 +254,13 @@ fn held_by_hand(world: &World, app: ProcId) -> Vec<u64> {
         let view = world.consumer(cluster, stream, consumer);
         let best = view.as_ref().and_then(|it| it.best());
         let seqs = deliveries.iter().map(|it| it.delivery.stream_seq);
-        held.extend(
-            seqs.filter(|seq| best.is_none_or(|it| it.consumer.pending_ack(*seq).is_some())),
-        );
+        for seq in seqs {
+            // After max deliver, a late ack still counts.
+            let is_open = |it: &Consumer| it.pending_ack(seq).is_some() || it.has_given_up(seq);
+            if best.is_none_or(|it| is_open(it.consumer)) {
+                held.push(seq);
+            }
+        }
     }
     held
 }

@@ -200,17 +200,21 @@ fn app(cx: StageContext<'_>, placer: &mut LabelPlacer, place: &AppPlace, rect: R
 /// Returns an app's activity and its faults in full words. `shown` is the activity on its card.
 fn details(cx: StageContext<'_>, place: &AppPlace, shown: String) -> Vec<String> {
     let world = cx.world();
+    let cut_off = cut_off_words(cx, place);
     let mut details = Vec::new();
     match world.client(place.process).and_then(activity::describe) {
         Some(activity) => details.push(activity),
         // The words for its transfer follow, and a client that is down has no activity.
         None if matches!(place.holding, Some(Holding::Object(_)))
             || world.is_down(place.process) => {}
+        None if cut_off.as_ref() == Some(&shown) => {}
         None => details.push(shown),
     }
     let state = world.sim().state(place.process).filter(|it| *it != ProcState::Up);
     details.extend(state.map(|it| it.name().to_owned()));
-    details.extend(cut_off_words(cx, place));
+    if cut_off.is_some() {
+        details.push("cut off".to_owned());
+    }
     details.extend(faults::faults_besides_state(cx.names, cx.faults, place.process));
     details.dedup();
     details

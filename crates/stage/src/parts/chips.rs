@@ -92,7 +92,7 @@ pub(super) fn message_chip(
             cell.and_then(|cell| cell.content.first()).map_or("chunk", |it| &it.text).to_owned()
         }
         None if shows_only_payloads(world, stage, stream_row, subject) => payload(&message.payload),
-        None if !is_publish && inbox_owner(subject).is_some() => "answer".to_owned(),
+        None if inbox_owner(subject).is_some() => "reply".to_owned(),
         None => subject.to_owned(),
     };
     let content = short(&content, MAX_TEXT_CHARS);

@@ -9,6 +9,7 @@ use windtunnel_engine::nats::protocol::ClientOp;
 use windtunnel_engine::server::Frame;
 use windtunnel_engine::world::bucket::{BucketKind, SubjectKind};
 use windtunnel_model::Stage;
+use windtunnel_model::caption_builder::inbox_owner;
 use windtunnel_model::traffic_class::{Class, is_api, is_error};
 use windtunnel_query::events::causes::causes;
 use windtunnel_query::names::{Names, SentFrame};
@@ -70,7 +71,8 @@ fn answerer(names: Names<'_>, reply: &SentFrame<'_>) -> ProcId {
     let mut server = reply.event.place;
     for cause in causes(names, reply.event.id).take(MAX_CAUSES) {
         let EventKind::Sent { frame, .. } = &cause.kind else { continue };
-        if frame.message().is_none_or(|it| it.answered_by.is_none()) {
+        // The request, also a forwarded one, has a reply subject.
+        if frame.message().is_none_or(|it| it.reply.is_some()) {
             break;
         }
         server = cause.place;
@@ -106,10 +108,14 @@ pub(super) fn tag(
             )
         }
         Class::ControlReply if is_failure(message) => Some("error".to_owned()),
-        Class::ControlReply if request_of(names, sent).is_some_and(is_read) => {
+        Class::ControlReply | Class::Deliver if inbox_owner(&message.subject).is_some() => {
             let server = answerer(names, sent);
-            let hex = stage.servers.iter().find(|it| it.process == server && !it.is_hidden)?;
-            Some(format!("{}'s answer", hex.name.text))
+            let hex = stage.servers.iter().find(|it| it.process == server && !it.is_hidden);
+            match (hex, class) {
+                (Some(hex), _) => Some(format!("{}'s reply", hex.name.text)),
+                (None, Class::Deliver) => Some("reply".to_owned()),
+                (None, _) => None,
+            }
         }
         Class::Ack => {
             let ack = PubAck::in_answer(message).filter(|ack| ack.seq > 0)?;

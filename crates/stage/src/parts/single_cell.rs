@@ -128,7 +128,7 @@ pub(super) fn add_signs(
     let mut damaged = replicas.iter().filter(|it| stream_content::is_damaged(it.stream, cell.seq));
     if let Some(replica) = damaged.next() {
         cell.kind = CellKind::Damaged;
-        cell.facts.unreadable_on = Some(cx.world().short_name(replica.server).to_owned());
+        cell.facts.unreadable_on = Some(replica.server);
     } else if cell.kind == CellKind::Live && is_retained() {
         cell.kind = CellKind::Retained;
     } else if cell.kind == CellKind::Live && flushed.is_some_and(|flushed| cell.seq > flushed) {
