@@ -127,8 +127,8 @@ struct PressRecord {
     context: Option<Context>,
     /// The user's choices of what is shown. Before the first press, they are known only if they have changed.
     choices: Option<Values>,
-    /// Its first story, with the position of that step.
-    first_story: Option<(u64, Story)>,
+    /// Its first story and those of its marks, each with the position of its step.
+    stories: Vec<(u64, Story)>,
     failures: Vec<Failure>,
     looks: Vec<Look>,
     marks: Vec<TrackMark>,
@@ -174,7 +174,7 @@ impl PressLog {
     pub(super) fn truncate(&mut self, end: Cursor) {
         self.presses.retain(|press| press.cursor < end);
         let last = self.last_mut();
-        last.first_story.take_if(|(position, _)| *position > end.position);
+        last.stories.retain(|(position, _)| *position <= end.position);
         last.failures.retain(|failure| failure.failed_at <= end);
         last.looks.retain(|look| look.position <= end.position);
         last.marks.retain(|mark| mark.position <= end.position);
@@ -246,18 +246,18 @@ impl Timeline {
     /// Records the story of the latest step for the last press, with a mark unless it is a detail.
     pub(crate) fn add_press_story(&mut self, story: &Story) {
         let Cursor { position, at } = self.cursor();
-        let Some(PressRecord { marks, first_story, .. }) =
-            self.state_mut().presses.presses.back_mut()
+        let Some(PressRecord { marks, stories, .. }) = self.state_mut().presses.presses.back_mut()
         else {
             return;
         };
-        // The sentence for harm would soon have an old number.
-        if first_story.is_none() && story.topic != Topic::Harm {
-            *first_story = Some((position, story.clone()));
-        }
         let is_detail = story.weight < MIN_SHOWN_WEIGHT || story.role == StoryRole::Detail;
         let is_full = marks.len() >= MAX_MARKS && marks.iter().any(|it| it.label == story.label);
-        if is_detail || is_full {
+        let has_mark = !is_detail && !is_full;
+        // The sentence for harm would soon have an old number.
+        if (has_mark || stories.is_empty()) && story.topic != Topic::Harm {
+            stories.push((position, story.clone()));
+        }
+        if !has_mark {
             return;
         }
         marks.push(TrackMark {
@@ -270,13 +270,18 @@ impl Timeline {
         });
     }
 
-    /// Returns the first story of the last press, if `moment` is from before that press or there is none. Few
-    /// stories are kept as moments, so the first may be far from the press.
+    /// Returns the latest story of the last press, if `moment` is from before that press or there is none.
+    /// Few stories are kept as moments, so the first moment may be far from its press.
     pub(crate) fn press_story_after(&self, moment: Option<&Moment>) -> Option<&Story> {
         let press = self.last_press()?;
-        let (position, story) = press.first_story.as_ref()?;
-        let is_later = moment.is_none_or(|it| it.cursor.position <= press.cursor.position);
-        (is_later && *position <= self.world().position() && !self.is_following()).then_some(story)
+        if self.is_following()
+            || moment.is_some_and(|it| it.cursor.position > press.cursor.position)
+        {
+            return None;
+        }
+        let latest =
+            press.stories.iter().rfind(|(position, _)| *position <= self.world().position());
+        latest.map(|(_, story)| story)
     }
 
     /// Returns the stretches of the remembered presses, oldest first.
