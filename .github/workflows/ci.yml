@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
+        os: [macos-26, windows-2025]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
@@ -35,7 +35,7 @@ jobs:
   # The licences of all crates, and the known vulnerabilities of crates and npm packages. Does not block
   # publishing: a new advisory can fail it without any change here.
   dependencies:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -56,7 +56,7 @@ jobs:
       fail-fast: false
       matrix:
         lane: [engine, page, servers]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     env:
       LANE: ${{ matrix.lane }}
@@ -81,7 +81,8 @@ jobs:
         with:
           path: target/tools
           key: tools-${{ matrix.lane }}-${{ hashFiles('xtask/src/*tools.rs', 'tests/e2e/mkdocs/requirements.txt') }}
-      # The image has Chrome and Firefox. Without a terminal, xtask cannot ask whether it may use sudo.
+      # The image has Chromium and Firefox. Without a terminal, xtask cannot ask whether it may use sudo.
+      # From Ubuntu 26.04 on, the driver's package is webkitgtk-webdriver.
       - if: matrix.lane == 'page'
         run: |
           sudo apt-get update
@@ -108,7 +109,7 @@ jobs:
   publish:
     if: github.ref == 'refs/heads/main' && github.event_name != 'pull_request'
     needs: test
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       pages: write

@@ -55,9 +55,11 @@ impl Requirement {
             Self::Browser if browser().is_err() => &["chromium"],
             Self::ChromeDriver if chromedriver().is_err() => &["chromium-driver"],
             // Ubuntu has no firefox-esr, and Debian has no firefox.
-            Self::Firefox if firefox().is_err() && is_ubuntu(sh) => &["firefox"],
+            Self::Firefox if firefox().is_err() && os_release(sh).contains("ubuntu") => {
+                &["firefox"]
+            }
             Self::Firefox if firefox().is_err() => &["firefox-esr"],
-            Self::WebKit if webkit_driver().is_err() => &["webkit2gtk-driver", "xvfb", "openssl"],
+            Self::WebKit if webkit_driver().is_err() => webkit_packages(&os_release(sh)),
             _ => &[],
         }
     }
@@ -165,9 +167,21 @@ fn confirm(question: &str) -> Result<bool> {
     Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
 }
 
-/// Returns whether this is Ubuntu, or a system that is based on it.
-fn is_ubuntu(sh: &Shell) -> bool {
-    sh.read_file("/etc/os-release").is_ok_and(|release| release.contains("ubuntu"))
+/// Returns the text that describes this distribution of Linux, and names those that it is based on.
+fn os_release(sh: &Shell) -> String {
+    sh.read_file("/etc/os-release").unwrap_or_default()
+}
+
+/// Returns the packages for WebKitGTK's tests. Ubuntu 26.04 has renamed that of the driver.
+fn webkit_packages(os_release: &str) -> &'static [&'static str] {
+    let value = |key: &str| os_release.lines().find_map(|line| line.strip_prefix(key));
+    let is_renamed = value("ID=") == Some("ubuntu")
+        && value("VERSION_ID=").is_some_and(|version| version.trim_matches('"') >= "26.04");
+    if is_renamed {
+        &["webkitgtk-webdriver", "xvfb", "openssl"]
+    } else {
+        &["webkit2gtk-driver", "xvfb", "openssl"]
+    }
 }
 
 /// Fails unless Node and npm are there. Installs nothing.
@@ -226,4 +240,18 @@ pub(crate) fn webkit_driver() -> Result<PathBuf> {
         which::which(program).with_context(|| format!("{program} is not on the PATH"))?;
     }
     Ok(driver)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_package_of_webkits_driver_depends_on_the_release() {
+        let driver =
+            |id, version| webkit_packages(&format!("VERSION_ID=\"{version}\"\nID={id}"))[0];
+        assert_eq!(driver("debian", "12"), "webkit2gtk-driver");
+        assert_eq!(driver("ubuntu", "24.04"), "webkit2gtk-driver");
+        assert_eq!(driver("ubuntu", "26.04"), "webkitgtk-webdriver");
+    }
 }

@@ -367,6 +367,16 @@ mod tests {
         assert!(workflow.contains(&format!("lane: [{}]", names.join(", "))));
     }
 
+    /// A label such as `ubuntu-latest` moves to an image with other packages.
+    #[test]
+    fn the_workflows_name_the_versions_of_their_images() {
+        for file in std::fs::read_dir(root().join(".github/workflows")).unwrap() {
+            let path = file.unwrap().path();
+            let workflow = std::fs::read_to_string(&path).unwrap();
+            assert!(!workflow.contains("-latest"), "{}", path.display());
+        }
+    }
+
     #[test]
     fn ci_runs_each_step_once_except_rustdoc_and_the_confirmation_of_the_recordings() {
         let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
