@@ -9,6 +9,11 @@ use xshell::{Cmd, Shell, cmd};
 use crate::tools::{self, prepend_to_path};
 use crate::util::{executable, has_version};
 
+/// The flags that leave out the AVX-512 code of libdeflate. GCC 16 refuses that code in the version which
+/// Trunk locks: <https://github.com/trunk-rs/trunk/issues/1080>.
+const WITHOUT_AVX_512: &str = "-DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT_AVX512VNNI \
+     -DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT_VPCLMULQDQ";
+
 /// The purpose for which a tool is installed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
@@ -141,7 +146,9 @@ impl RustTool {
             .hot_crates
             .iter()
             .map(|name| format!("--config=profile.dev.package.{name}.opt-level=2"));
+        let own_c_flags = sh.var("CFLAGS").unwrap_or_default();
         cmd!(sh, "cargo install {package}@{version}")
+            .env("CFLAGS", format!("{own_c_flags} {WITHOUT_AVX_512}").trim_start())
             .args(["--bin", program, "--debug", "--no-default-features", "--root"])
             .arg(folder)
             .args(disabled)
