@@ -127,7 +127,7 @@ async function makeFolder(folder) {
   }
   const older = fs.readdirSync(CACHE).filter((name) => name.startsWith("site") && name !== basename(folder));
   for (const name of [basename(draft), ...older]) {
-    fs.rmSync(join(CACHE, name), { recursive: true, force: true });
+    await fs.promises.rm(join(CACHE, name), { recursive: true, force: true });
   }
 }
 
@@ -136,4 +136,5 @@ const sources = SOURCES.flatMap((source) => filesAt(join(ROOT, source)));
 const stamp = digest(sources.map((path) => path + digest(fs.readFileSync(path), "hex")).join(), "hex");
 const folder = join(CACHE, `site-${stamp.slice(0, 16)}`);
 if (!fs.existsSync(folder)) await makeFolder(folder);
-if (site) fs.cpSync(folder, join(site, "programs"), { recursive: true });
+// On Windows, `cpSync` can fail on a path that is not ASCII: nodejs/node#61878.
+if (site) await fs.promises.cp(folder, join(site, "programs"), { recursive: true });

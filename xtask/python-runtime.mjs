@@ -46,7 +46,7 @@ async function compile(folder) {
     // Another process may have been quicker.
     if (!fs.existsSync(folder)) throw error;
   } finally {
-    fs.rmSync(draft, { recursive: true, force: true });
+    await fs.promises.rm(draft, { recursive: true, force: true });
   }
 }
 

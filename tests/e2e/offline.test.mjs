@@ -1,7 +1,8 @@
 // After one visit the published site works without a network, and an update never mixes two builds.
 
 import { execFileSync } from "node:child_process";
-import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hideServiceWorkers } from "./support/browser.mjs";
@@ -84,9 +85,9 @@ for (const [language, titles] of Object.entries({
 }
 
 /** Returns a later build, in which a lesson, a picture and a script have changed, with another page. */
-function laterBuild() {
+async function laterBuild() {
   const folder = folderWith({});
-  cpSync(DIST, folder, { recursive: true });
+  await cp(DIST, folder, { recursive: true });
   for (const file of [LESSON, UNUSED, "new.html"]) writeFileSync(join(folder, file), "later");
   appendFileSync(join(folder, "programs/sandbox.js"), "\n// later");
   const script = fileURLToPath(new URL("../../xtask/offline.mjs", import.meta.url));
@@ -107,7 +108,7 @@ test("an update is taken whole or not at all, and an open page keeps its build",
   serve,
   problems,
 }) => {
-  const later = laterBuild();
+  const later = await laterBuild();
   let folderOf = () => DIST;
   problems.allow(/404|ERR_FAILED/);
   const host = await serve({ read: (file) => readFileSync(join(folderOf(file), file)) });
@@ -150,7 +151,7 @@ test("an open page offers a new version, and one reload brings all of it with th
   await firstVisit(other, `${host.url}playground-mirror.html`);
   await visit(page, `${host.url}playground-empty.html`);
   await enter(page, "nats kv add mine");
-  folder = laterBuild();
+  folder = await laterBuild();
   await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
   await button(page, "Reload").click();
   const build = readFileSync(join(folder, "build.txt"), "utf8");

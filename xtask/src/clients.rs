@@ -14,21 +14,26 @@ use crate::util::{TEST_PROFILE, build_binary, executable, root};
 /// The maximum number of runs of a program on the real server, to get the same output as on the bridge.
 const ATTEMPTS: usize = 3;
 
-/// Runs nats-py on both servers, starts both with all options of the bridge, runs the same races on
-/// both, and lets nats-py and the engine's own client read each other's data. Then checks who can reach the
-/// bridge.
+/// Runs nats-py on both servers, and lets nats-py and the engine's own client read each other's data. Then
+/// checks who can reach the bridge.
 pub(crate) fn python(sh: &Shell) -> Result<()> {
     let servers = servers(sh)?;
     let [_, bridge] = &servers;
-    compare_servers("options", &servers, |program| {
-        Ok(python_script(sh, "server_options.py")?.arg(program).read()?)
-    })?;
     compare_servers("nats-py", &servers, |program| {
         run_client(python_script(sh, "api_tour.py")?, program)
     })?;
-    python_script(sh, "races.py")?.args(&servers).run()?;
     python_script(sh, "interop.py")?.arg(bridge).run()?;
     python_script(sh, "bridge_access.py")?.arg(bridge).run()?;
+    Ok(())
+}
+
+/// Starts and stops both servers with all options and signals of the bridge, and runs the same races on both.
+pub(crate) fn process(sh: &Shell) -> Result<()> {
+    let servers = servers(sh)?;
+    compare_servers("options", &servers, |program| {
+        Ok(python_script(sh, "server_options.py")?.arg(program).read()?)
+    })?;
+    python_script(sh, "races.py")?.args(&servers).run()?;
     Ok(())
 }
 

@@ -49,7 +49,7 @@ pub(crate) const FIXED_HISTORIES: &[&str] =
 /// Plays random histories on the real server and on the engine, and fails if they differ. `args` are those
 /// of `versus.py`.
 pub(crate) fn versus(sh: &Shell, args: &[impl AsRef<OsStr>]) -> Result<()> {
-    require(sh, &[Requirement::Python])?;
+    require(sh, &[Requirement::Python, Requirement::Unix])?;
     let python = tools::python(sh)?;
     let server = tools::nats_server(sh)?;
     let replay = build_binary(sh, "replay", TEST_PROFILE)?;

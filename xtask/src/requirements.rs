@@ -6,7 +6,7 @@ use std::env;
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Error, Result, ensure};
+use anyhow::{Context, Error, Result, bail, ensure};
 use xshell::{Shell, cmd};
 
 use crate::tools;
@@ -36,13 +36,19 @@ pub(crate) enum Requirement {
     WebKit,
     /// Python, with MkDocs and its theme Material from PyPI.
     MkDocs,
+    /// The signals, the shell and the paths of Unix, with which scripts start and stop servers.
+    Unix,
 }
 
 impl Requirement {
     /// Returns why it is not available on an operating system, if it is not. `os` is named as in
     /// [`env::consts::OS`].
     pub(crate) fn why_unavailable(self, os: &str) -> Option<&'static str> {
-        (self == Self::WebKit && os != "linux").then_some("it needs WebKitGTK on Linux")
+        match self {
+            Self::WebKit if os != "linux" => Some("it needs WebKitGTK on Linux"),
+            Self::Unix if os == "windows" => Some("it needs the signals and the shell of Unix"),
+            _ => None,
+        }
     }
 
     /// Returns the Debian packages that it needs and that this machine lacks.
@@ -66,6 +72,9 @@ impl Requirement {
 
     /// Installs the parts that need no privileges. Fails if the requirement is not met afterwards.
     fn set_up(self, sh: &Shell) -> Result<()> {
+        if let Some(why) = self.why_unavailable(env::consts::OS) {
+            bail!("this is not available here: {why}");
+        }
         match self {
             Self::Linters => {
                 let works = |tool| probe(cmd!(sh, "cargo {tool} --version")).is_some();
@@ -96,6 +105,7 @@ impl Requirement {
             Self::Firefox => drop(firefox()?),
             Self::WebKit => drop(webkit_driver()?),
             Self::MkDocs => drop(tools::mkdocs(sh)?),
+            Self::Unix => {}
         }
         Ok(())
     }

@@ -36,12 +36,10 @@ impl Server {
             .stdin(Stdio::null())
             .spawn()
             .with_context(|| format!("cannot start {}", program.display()))?;
-        let ports_file = folder.join(format!("nats-server_{}.ports", child.id()));
         let mut server = Self { child, folder, url: String::new() };
         let start = Instant::now();
         while start.elapsed() < START_TIMEOUT {
-            if let Some(url) = fs::read_to_string(&ports_file).ok().as_deref().and_then(client_url)
-            {
+            if let Some(url) = read_ports_file(&server.folder).as_deref().and_then(client_url) {
                 server.url = url;
                 return Ok(server);
             }
@@ -61,6 +59,13 @@ impl Drop for Server {
     }
 }
 
+/// Returns the text of the ports file in a folder. Its name begins with the program's, which has `.exe` on
+/// Windows.
+fn read_ports_file(folder: &Path) -> Option<String> {
+    let mut paths = fs::read_dir(folder).ok()?.flatten().map(|entry| entry.path());
+    fs::read_to_string(paths.find(|path| path.extension().is_some_and(|it| it == "ports"))?).ok()
+}
+
 /// Returns the first client URL in a ports file, which may be only half written.
 fn client_url(ports: &str) -> Option<String> {
     let (_, rest) = ports.split_once("\"nats://")?;
@@ -71,6 +76,15 @@ fn client_url(ports: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_ports_file_is_found_under_its_name_on_windows() {
+        let folder = xshell::Shell::new().unwrap().create_temp_dir().unwrap();
+        fs::write(folder.path().join("log"), "log").unwrap();
+        assert_eq!(read_ports_file(folder.path()), None);
+        fs::write(folder.path().join("nats-server.exe_12.ports"), "{}").unwrap();
+        assert_eq!(read_ports_file(folder.path()).as_deref(), Some("{}"));
+    }
 
     #[test]
     fn the_url_is_found_in_a_ports_file() {

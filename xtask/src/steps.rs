@@ -10,7 +10,7 @@ use xshell::{Cmd, Shell, cmd};
 
 use crate::requirements;
 use crate::requirements::Requirement::{
-    self, Browser, Firefox, Linters, MkDocs, Node, Python, WasmTarget, WebKit,
+    self, Browser, Firefox, Linters, MkDocs, Node, Python, Unix, WasmTarget, WebKit,
 };
 use crate::util::{TEST_PROFILE, build_binary, cargo, files_ending_in, is_full, playwright, root};
 use crate::{clients, conformance, page, samples, tools};
@@ -140,7 +140,7 @@ const STEPS: &[TestStep] = &[
         about: "the recorded cases hold for the bridge",
         suite: Suite::Extended,
         lane: Lane::Servers,
-        requires: &[Python],
+        requires: &[Python, Unix],
         run: conformance::bridge,
     },
     TestStep {
@@ -148,7 +148,7 @@ const STEPS: &[TestStep] = &[
         about: "in twenty random histories the engine answers as the real nats-server does",
         suite: Suite::Extended,
         lane: Lane::Servers,
-        requires: &[Python],
+        requires: &[Python, Unix],
         run: |sh| {
             let python = tools::python(sh)?;
             cmd!(sh, "{python} -m unittest discover tests/conformance").run()?;
@@ -162,6 +162,14 @@ const STEPS: &[TestStep] = &[
         lane: Lane::Servers,
         requires: &[Python],
         run: clients::python,
+    },
+    TestStep {
+        name: "bridge-process",
+        about: "the bridge takes options and signals, and loses races, as the real nats-server does",
+        suite: Suite::Main,
+        lane: Lane::Servers,
+        requires: &[Python, Unix],
+        run: clients::process,
     },
     TestStep {
         name: "clients-node",
@@ -193,7 +201,7 @@ const STEPS: &[TestStep] = &[
         about: "the code that lessons show does what they say on the real nats-server",
         suite: Suite::Extended,
         lane: Lane::Servers,
-        requires: &[Python, Node, Browser],
+        requires: &[Python, Node, Browser, Unix],
         run: samples::check,
     },
     TestStep {
@@ -201,7 +209,7 @@ const STEPS: &[TestStep] = &[
         about: "the commands that the site shows do the same in the real `nats` CLI",
         suite: Suite::Extended,
         lane: Lane::Servers,
-        requires: &[Python],
+        requires: &[Python, Unix],
         run: conformance::real_cli,
     },
     TestStep {
@@ -209,7 +217,7 @@ const STEPS: &[TestStep] = &[
         about: "exported designs run on real servers, by their own scripts",
         suite: Suite::Extended,
         lane: Lane::Servers,
-        requires: &[Python],
+        requires: &[Python, Unix],
         run: exports,
     },
     TestStep {
@@ -249,7 +257,7 @@ const STEPS: &[TestStep] = &[
         about: "the recorded cases still hold for the real nats-server",
         suite: Suite::Full,
         lane: Lane::Servers,
-        requires: &[Python],
+        requires: &[Python, Unix],
         run: conformance::real_server,
     },
 ];
@@ -357,6 +365,17 @@ mod tests {
                 assert!(!step.requires.contains(&requirement), "{}", step.name);
             }
         }
+    }
+
+    #[test]
+    fn the_main_suite_lacks_one_step_on_windows_and_none_on_macos() {
+        let unavailable = |os| -> Vec<&str> {
+            let mut steps = Suite::Main.steps();
+            steps.retain(|step| step.why_unavailable(os).is_some());
+            steps.iter().map(|step| step.name).collect()
+        };
+        assert_eq!(unavailable("windows"), ["bridge-process"]);
+        assert!(unavailable("macos").is_empty() && unavailable("linux").is_empty());
     }
 
     #[test]
