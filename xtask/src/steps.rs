@@ -12,7 +12,9 @@ use crate::requirements;
 use crate::requirements::Requirement::{
     self, Browser, Firefox, Linters, MkDocs, Node, Python, Unix, WasmTarget, WebKit,
 };
-use crate::util::{TEST_PROFILE, build_binary, cargo, files_ending_in, is_full, playwright, root};
+use crate::util::{
+    TEST_PROFILE, build_binary, cargo, files_ending_in, is_full, playwright, root, target,
+};
 use crate::{clients, conformance, page, samples, tools};
 
 /// The Markdown that mdformat wraps. Lessons and guides are left alone, because programs read them.
@@ -197,6 +199,14 @@ const STEPS: &[TestStep] = &[
         run: programs,
     },
     TestStep {
+        name: "small-stack",
+        about: "our native programs run with a stack of 1 MiB, as on Windows",
+        suite: Suite::Extended,
+        lane: Lane::Servers,
+        requires: &[Python, Unix],
+        run: small_stack,
+    },
+    TestStep {
         name: "lessons",
         about: "the code that lessons show does what they say on the real nats-server",
         suite: Suite::Extended,
@@ -308,6 +318,15 @@ fn programs(sh: &Shell) -> Result<()> {
         .env("PROGRAM", engine)
         .run()?;
     Ok(())
+}
+
+fn small_stack(sh: &Shell) -> Result<()> {
+    for name in ["site", "lesson", "bridge", "program"] {
+        build_binary(sh, name, TEST_PROFILE)?;
+    }
+    let python = tools::python(sh)?;
+    let folder = target(sh).join("debug");
+    Ok(cmd!(sh, "{python} tests/small_stack.py {folder}").run()?)
 }
 
 fn exports(sh: &Shell) -> Result<()> {

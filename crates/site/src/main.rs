@@ -21,9 +21,9 @@ mod still;
 mod tests;
 mod topic_pictures;
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::{fs, panic, thread};
 
 use anyhow::Result;
 use clap::Parser;
@@ -47,8 +47,17 @@ struct Options {
     draft: bool,
 }
 
+/// The size of the stack in bytes. `cargo xtask serve` builds this program without optimisation, so it needs
+/// far more stack than in any test, and Windows gives a main thread only 1 MiB.
+const STACK_SIZE: usize = 8 << 20;
+
 fn main() -> Result<()> {
-    let Options { folder, url, draft } = Options::parse();
+    let options = Options::parse();
+    let writer = thread::Builder::new().stack_size(STACK_SIZE).spawn(|| write_site(options))?;
+    writer.join().unwrap_or_else(|reason| panic::resume_unwind(reason))
+}
+
+fn write_site(Options { folder, url, draft }: Options) -> Result<()> {
     let url = url.map(|url| format!("{}/", url.trim_end_matches('/')));
     let template = read(&folder.join("index.html"))?;
     let catalog = Catalog::read(&folder)?;
