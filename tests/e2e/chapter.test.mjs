@@ -78,7 +78,7 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
     await expect(first.locator("pre[data-site]")).toContainText('<wind-tunnel figure="key-value-history"');
     await expectToFit();
     const block = await first.locator("pre").last().textContent();
-    const [, source] = /^<div .*\n\n````text\n([\s\S]*)````\n\n<\/wind-tunnel>/.exec(block);
+    const [, source] = /^<div .*\n\n````text\n([\s\S]*)````\n\n<\/div><\/wind-tunnel>/.exec(block);
     await first.getByRole("link", { name: "open a copy in the editor" }).click();
     await started(page);
     await expect(page.getByRole("textbox", { name: "Your lesson, in Markdown" })).toHaveValue(source);

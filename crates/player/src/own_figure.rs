@@ -21,12 +21,13 @@ pub struct OwnFigure<'a> {
 }
 
 impl OwnFigure<'_> {
-    /// Returns the Markdown that has its source in a fenced block.
+    /// Returns the Markdown that has its source in a fenced block. Without the inner `<div>`, mdBook and
+    /// Pandoc would put one of the element's tags into a paragraph, where it is lost.
     pub fn block(&self) -> String {
         let longest_run = self.text.split(|it| it != '`').map(str::len).max().unwrap_or(0);
         let fence = "`".repeat(MIN_FENCE.max(longest_run + 1));
         let text = self.text.trim_end();
-        self.element(&format!("\n\n{fence}text\n{text}\n{fence}\n\n"))
+        self.element(&format!("<div>\n\n{fence}text\n{text}\n{fence}\n\n</div>"))
     }
 
     /// Returns the HTML that shows its light image, and has no other path. `site` is the address of a site
@@ -61,8 +62,8 @@ mod tests {
     #[test]
     fn a_block_has_the_source_and_the_options() {
         let expected = concat!(
-            r#"<div v-pre=""><wind-tunnel figure start="auto" initial-height="412">"#,
-            "\n\n````text\n```controls\n```\n````\n\n</wind-tunnel></div>"
+            r#"<div v-pre=""><wind-tunnel figure start="auto" initial-height="412"><div>"#,
+            "\n\n````text\n```controls\n```\n````\n\n</div></wind-tunnel></div>"
         );
         assert_eq!(figure("```controls\n```\n").block(), expected);
     }

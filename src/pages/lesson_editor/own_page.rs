@@ -1,4 +1,4 @@
-//! The first part of *Publish*: the text and the files that put a draft into the author's own page.
+//! The first parts of *Publish*: the text and the files that put a draft into the author's own page.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ pub(super) struct PageOptions {
     has_own_copy: RwSignal<bool>,
 }
 
-/// The section *In your own page*.
+/// The sections *In your own page* and *As an iframe*.
 #[component]
 pub(super) fn OwnPage(
     store: DraftStore,
@@ -49,14 +49,38 @@ pub(super) fn OwnPage(
             lesson_form(store.text, is_playground, options)
         }
     };
+    let iframe = Signal::derive(move || {
+        let text = store.text.get();
+        let is_figure = store.is_figure.get();
+        let embed = Embed {
+            is_figure,
+            starts_by_itself: is_figure && has_steady_traffic(verdict),
+            ..Embed::from_markdown(EmbedContent::third_party(&text), &text)
+        };
+        embed.iframe(&site_url(), figure_height.get())
+    });
     view! {
         <section aria-labelledby="own-page">
             <h2 id="own-page">"In your own page"</h2>
             {form}
             {move || is_playground.get().then(|| store.figure_checkbox())}
         </section>
+        <section aria-labelledby="as-iframe">
+            <h2 id="as-iframe">"As an iframe"</h2>
+            <p>
+                "For an editor that removes scripts or unknown elements, such as Moodle's. Paste this into "
+                "its HTML view. It contains the whole file, so copy it again after a change."
+            </p>
+            <CopyField text=iframe label="The iframe" rows=3/>
+        </section>
     }
     .into_any()
+}
+
+/// Returns whether the draft has been checked, and has a publisher that runs without a press.
+fn has_steady_traffic(verdict: RwSignal<Option<ReviewVerdict>>) -> bool {
+    let lesson = verdict.with(|verdict| verdict.as_ref()?.lesson.clone().ok());
+    lesson.is_some_and(|it| lesson_editor::has_steady_traffic(&it))
 }
 
 /// Draws the HTML and the file of a lesson, or of a whole playground.
@@ -101,8 +125,7 @@ fn figure_form(
 ) -> AnyView {
     let PageOptions { has_images, has_own_copy, .. } = options;
     let markdown = Signal::derive(move || {
-        let lesson = verdict.with(|verdict| verdict.as_ref()?.lesson.clone().ok());
-        let starts_by_itself = lesson.is_some_and(|it| lesson_editor::has_steady_traffic(&it));
+        let starts_by_itself = has_steady_traffic(verdict);
         let figure = OwnFigure { text: &text.read(), height: height.get(), starts_by_itself };
         if !has_images.get() {
             return figure.block();
