@@ -10,6 +10,7 @@ use windtunnel_player::saved::{SaveError, SavedWork, StoredEntry};
 use crate::browser::dom::{confirm, focus_first};
 use crate::browser::focus;
 use crate::browser::read_file::{read_text, take_chosen_file};
+use crate::browser::storage::is_persistent;
 use crate::browser::url_options::is_framed;
 use crate::state::autosave::Autosave;
 use crate::state::content::resume_address;
@@ -22,6 +23,11 @@ use crate::widgets::translation::{phrase, replaced};
 
 /// The most bytes of a file: a run, with room for its code and its comparison.
 const MAX_FILE_BYTES: usize = Limits::FILE.chars + Limits::SAVED.bytes + 2 * Limits::SAVED.chars;
+
+/// The sentences that say when the browser deletes saved work.
+const PERSISTENT: &str = "The browser has agreed to keep it until you clear this site's data.";
+const MAY_BE_DELETED: &str = "The browser may delete it when its disk is full or a private window closes. \
+     Safari deletes it after seven days of use without a visit here.";
 
 /// The notices above the stage that are about saving.
 #[component]
@@ -160,10 +166,14 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
             }
         });
     };
+    let is_persistent = LocalResource::new(is_persistent);
+    let risk =
+        move || phrase(if is_persistent.get() == Some(true) { PERSISTENT } else { MAY_BE_DELETED });
     view! {
         <p class="quiet">
-            "Your work in playgrounds, challenges and programs is saved in this browser. A browser can "
-            "clear its data, so download anything you want to keep."
+            "Your work in playgrounds, challenges and programs is saved in this browser. "
+            {risk}
+            " Download anything you want to keep."
         </p>
         <p hidden=move || !all.read().is_empty()>"Nothing is saved yet."</p>
         <ul class="saved__list">{replaced(move || all.get().into_iter().map(row).collect_view())}</ul>

@@ -6,14 +6,52 @@
 
 use codee::string::JsonSerdeCodec;
 use codee::{Decoder, Encoder};
+use js_sys::Promise;
+use leptos::task::spawn_local;
 use leptos_use_storage::StorageType;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::JsFuture;
 use web_sys::Storage;
 use windtunnel_player::saved::SaveError;
 
 use super::dom::root_attribute;
 use super::url_options::is_framed;
+
+/// The key under which a tab notes that it has asked for persistent storage.
+const HAS_ASKED_KEY: &str = "windtunnel.v2.asked-to-persist";
+
+// Both fail on a page that does not come over HTTPS or from localhost.
+#[wasm_bindgen(js_namespace = ["navigator", "storage"])]
+extern "C" {
+    #[wasm_bindgen(catch)]
+    fn persist() -> Result<Promise, JsValue>;
+
+    #[wasm_bindgen(catch)]
+    fn persisted() -> Result<Promise, JsValue>;
+}
+
+/// Asks the browser not to delete [`Area::Browser`] by itself. Firefox passes the question on to the user, so
+/// a tab asks only once, and a frame never.
+pub(crate) fn request_persistence() {
+    if is_framed() || Area::Tab.read_text(HAS_ASKED_KEY).is_some() {
+        return;
+    }
+    if Area::Tab.write(HAS_ASKED_KEY, &true).is_ok() {
+        spawn_local(async { _ = resolves_to_true(persist()).await });
+    }
+}
+
+/// Returns whether the browser has agreed not to delete [`Area::Browser`] by itself.
+pub(crate) async fn is_persistent() -> bool {
+    resolves_to_true(persisted()).await
+}
+
+async fn resolves_to_true(promise: Result<Promise, JsValue>) -> bool {
+    let Ok(promise) = promise else { return false };
+    JsFuture::from(promise).await.is_ok_and(|answer| answer.is_truthy())
+}
 
 /// Returns the key under which this page stores something.
 pub(crate) fn scoped_key(key: &str) -> String {

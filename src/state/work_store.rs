@@ -16,7 +16,7 @@ use windtunnel_player::shared_link;
 
 use crate::browser::dom::root_attribute;
 use crate::browser::download;
-use crate::browser::storage::Area;
+use crate::browser::storage::{Area, request_persistence};
 
 /// The beginning of the key of a slot or an entry.
 const KEY: &str = "windtunnel.v2.work";
@@ -112,6 +112,7 @@ pub(super) fn write(work: &mut SavedWork, slot: &mut Slot) -> Result<(), SaveErr
     let entry =
         SavedWork { stamp: Some(stamp), has_changes: false, comparison: None, ..work.clone() };
     Area::Browser.write(&format!("{KEY}{id}"), &entry)?;
+    request_persistence();
     slot.earlier_entries.remove(&id);
     work.stamp = entry.stamp;
     work.has_changes = false;

@@ -183,7 +183,7 @@ for (const [state, breakStorage] of Object.entries({ full: fillStorage, denied: 
       await visit(page, "?write");
       await draft(page).fill(`${TEMPLATE}\nMine.`);
       await expect(page.getByText("Your latest changes are not saved")).toBeVisible();
-      await expect(page.getByText("Your draft stays in this browser")).toBeHidden();
+      await expect(page.getByText("Your draft is saved in this browser")).toBeHidden();
       expect(readFileSync(await download(page, "Download this draft"), "utf8")).toContain("Mine.");
 
       await open(page, EMPTY);

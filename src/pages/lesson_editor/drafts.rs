@@ -15,7 +15,7 @@ use super::start_from::start_from;
 use crate::browser::dom::confirm;
 use crate::browser::download;
 use crate::browser::read_file::{read_text, take_chosen_file, take_dropped_files};
-use crate::browser::storage::Area;
+use crate::browser::storage::{Area, request_persistence};
 use crate::browser::url_options::{UrlOptions, replace_address};
 use crate::state::content::{DRAFTS_KEY, stored_drafts};
 use crate::widgets::embed_preview::AS_FIGURE;
@@ -133,6 +133,7 @@ impl DraftStore {
             change(drafts);
             if Area::Browser.write(DRAFTS_KEY, &drafts.to_store()).is_ok() {
                 drafts.mark_stored();
+                request_persistence();
             }
         });
     }
@@ -283,7 +284,10 @@ pub(super) fn DraftButtons(store: DraftStore) -> impl IntoView {
                 {move || phrase(match store.note.get() {
                     note if !note.is_empty() => note,
                     _ if is_unsaved.get() || !Area::Browser.is_available() => INVITATION.to_owned(),
-                    _ => format!("{INVITATION} Your draft stays in this browser; download it to be safe."),
+                    _ => format!(
+                        "{INVITATION} Your draft is saved in this browser, which may delete it. \
+                         Download it to be safe."
+                    ),
                 })}
             </p>
         </div>
