@@ -19,6 +19,9 @@
   /** @param {Element} figure Its frame is of our own origin, unless the article itself is in a sandbox. */
   const frameOf = (figure) => figure.querySelector("wind-tunnel")?.shadowRoot?.querySelector("iframe");
 
+  /** True if the figures are only images: see style/old-browser.css. */
+  const isTooOld = getComputedStyle(document.documentElement).getPropertyValue("--is-too-old") !== "";
+
   const menus = [...document.querySelectorAll("select")];
 
   /** @param {string | null} language */
@@ -145,7 +148,7 @@
   }
 
   for (const answer of document.querySelectorAll("figure + p")) {
-    if (answer.previousElementSibling) veil(answer.previousElementSibling, answer);
+    if (answer.previousElementSibling && !isTooOld) veil(answer.previousElementSibling, answer);
   }
 
   // A screen reader's jump to a heading moves only the caret. If the focus stayed in a figure's frame, Tab
@@ -166,7 +169,7 @@
 
   const themeButton = document.getElementById("theme");
   if (themeButton) switchThemeWith(themeButton);
-  addEventListener("load", downloadEngine);
+  if (!isTooOld) addEventListener("load", downloadEngine);
 
   const site = new URL(".", location.href).href;
   for (const html of document.querySelectorAll("[data-site]")) {

@@ -119,6 +119,10 @@
         "This copy plays figures only in pages of its own site, or of a site that is listed in allowed-hosts.js.",
       );
     }
+    // See style/old-browser.css, which has the reader's message.
+    if (getComputedStyle(root).getPropertyValue("--is-too-old")) {
+      throw new StartError("This browser is too old for it.");
+    }
     if (location.protocol === "file:") {
       throw new StartError("It was opened as a file. Put its folder on a web server and open it from there.");
     }

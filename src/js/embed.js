@@ -12,7 +12,8 @@ import { besideImage, blockIn, editorLink, fetchLesson, RENAMED_IMAGE, whyEmpty 
 import { Tick } from "./embed-tick.js";
 
 (() => {
-  if (!globalThis.customElements || customElements.get("wind-tunnel")) return;
+  // In an old browser, the element would fail after it has hidden what is between its tags.
+  if (!globalThis.document?.adoptedStyleSheets || customElements.get("wind-tunnel")) return;
 
   // A module has no current script, and a classic script may not mention import.meta.
   const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);

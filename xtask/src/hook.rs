@@ -69,6 +69,7 @@ fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
         css += &without_comments(&sh.read_file(folder.join(name))?);
         sh.remove_path(folder.join(name))?;
     }
+    css += &plain_colours(&css);
     let mut hasher = DefaultHasher::new();
     css.hash(&mut hasher);
     let joined = format!("style-{:016x}.css", hasher.finish());
@@ -77,6 +78,27 @@ fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
     let first = *names.first().context("index.html has no style sheet")?;
     let lines = html.lines().filter(|line| style_sheet(line).is_none_or(|name| name == first));
     Ok(sh.write_file(index, lines.collect::<Vec<_>>().join("\n").replace(first, &joined))?)
+}
+
+/// Returns the rules that give a browser without `light-dark()` the same colours. It would draw all in black.
+fn plain_colours(css: &str) -> String {
+    let (mut light, mut dark) = (String::new(), String::new());
+    for line in css.lines() {
+        if let Some((name, colours)) = line.trim().split_once(": light-dark(")
+            && name.starts_with("--")
+            && let Some((on_light, on_dark)) = colours.trim_end_matches(");").split_once(", ")
+        {
+            light += &format!("{name}:{on_light};");
+            dark += &format!("{name}:{on_dark};");
+        }
+    }
+    format!(
+        "@supports not (color: light-dark(red, red)) {{\n\
+         :root {{{light}}}\n\
+         :root[data-theme=dark] {{{dark}}}\n\
+         @media (prefers-color-scheme: dark) {{ :root:not([data-theme=light]) {{{dark}}} }}\n\
+         }}\n"
+    )
 }
 
 /// Removes the comments of a style sheet, because every page waits for it before it shows anything.
@@ -222,6 +244,15 @@ fn fill_in_attribute(sh: &Shell, folder: &Path, attribute: &str, value: &str) ->
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_old_browser_gets_each_colour_in_both_themes() {
+        let tokens = include_str!("../../style/tokens.css");
+        let rules = plain_colours(tokens);
+        assert!(rules.contains(":root {--bg:#f4f6fb;"), "{rules}");
+        assert!(rules.contains("[data-theme=dark] {--bg:#0a0f1c;"), "{rules}");
+        assert_eq!(rules.matches(":#").count(), 3 * tokens.matches("light-dark(").count());
+    }
 
     #[test]
     fn the_policy_names_the_address_of_the_site_and_nothing_else() {

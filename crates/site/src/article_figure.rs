@@ -18,7 +18,7 @@ use windtunnel_samples::{self as samples, Code, Language};
 
 use crate::catalog::Catalog;
 
-/// The folder of the figures' images, for paper and for readers without scripts.
+/// The folder of the figures' images, for paper and for readers whose browsers cannot run them.
 pub(crate) const IMAGE_FOLDER: &str = "figures";
 /// The width of an article's column, in pixels.
 const COLUMN_WIDTH: f64 = 640.0;
@@ -65,7 +65,8 @@ pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result
             wind-tunnel figure=(name) start=[embed.starts_by_itself.then_some("auto")]
                 initial-height=(height) title=(figure.title) { (placed.description) }
             @if !is_draft {
-                noscript { img src={ (IMAGE_FOLDER) "/" (name) ".svg" } alt=(figure.title) loading="lazy"; }
+                img .article__image.needs-styles src={ (IMAGE_FOLDER) "/" (name) ".svg" }
+                    alt=(figure.title) loading="lazy" hidden;
             }
             div .article__folds {
                 @if !codes.is_empty() {
