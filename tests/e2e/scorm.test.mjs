@@ -71,12 +71,58 @@ test("a playground in a package is complete after its first action", { tag: "@fu
   await leave(page);
 });
 
-test.describe("a package with two lessons", () => {
+test("by default, only all lessons complete a package, and its score is their average", async ({ page }) => {
+  await pack(folder, "all", ["My first lesson", "A worker dies before its ack"]);
+  await page.goto("./");
+  const manifest = readFileSync(join(folder, "all", "imsmanifest.xml"), "utf8");
+  const scos = Array.from(manifest.matchAll(/"sco" href="([^"]+)"/g), ([, href]) => ({
+    href,
+    course: "all",
+  }));
+  expect(scos).toHaveLength(1);
+  const launch = () => page.frame("sco");
+  const choose = async (index) => {
+    await launch().getByRole("combobox", { name: "Lesson" }).selectOption({ index });
+    return frameOf(launch());
+  };
+
+  await begin(page, scos[0]);
+  let frame = await choose(1);
+  await start(frame);
+  await learn(frame, { until: "The worker dies" });
+  await button(frame, "Next").click();
+  await atStep(frame, "Ten seconds later");
+  frame = await choose(0);
+  await start(frame);
+  await learn(frame, { choice: 2 });
+  await expect(launch().getByRole("status")).toHaveText("1 of 2 completed");
+  expect(await accessibilityFindings(page)).toEqual([]);
+  const half = await leave(page);
+  expect([half.core.lesson_status, half.core.score.raw, half.core.exit]).toEqual([
+    "incomplete",
+    "50",
+    "suspend",
+  ]);
+
+  await begin(page, scos[0], kept(half));
+  await button(launch(), "Next lesson").click();
+  frame = await frameOf(launch());
+  await atStep(frame, "Ten seconds later");
+  await learn(frame);
+  await completed(page);
+  await expect(button(launch(), "Next lesson")).toBeHidden();
+  expect((await leave(page)).core.score.raw, "the average of 100 and 67").toBe("83");
+});
+
+test.describe("a package that reports two lessons separately", () => {
   // In one worker, so that the package is made only once.
   test.describe.configure({ mode: "default" });
 
   test.beforeAll(() =>
-    pack(folder, "course", ["A worker dies before its ack", "My first lesson"], "Queues and streams"),
+    pack(folder, "course", ["A worker dies before its ack", "My first lesson"], {
+      title: "Queues and streams",
+      isPerLesson: true,
+    }),
   );
 
   test("the manifest lists the lessons and every file, and none is there without need", async ({ page }) => {

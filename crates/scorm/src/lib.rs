@@ -1,9 +1,9 @@
 //! Packs lessons as one zip file that is both a SCORM 1.2 package and a small static site.
 //!
-//! It holds a launch page for each lesson, and in the folder `site` those files of the built site that these
-//! pages frame. `launch.js` talks to the learning platform. This crate reads no files: [`plan`] names them,
-//! and the page fetches them and gives them to an [`Archive`]. [`plan_site`] does the same for the whole
-//! site, and [`plan_figures`] for what figures need of it.
+//! It holds a launch page for each lesson and one for all together, and in the folder `site` those files of
+//! the built site that these pages frame. `launch.js` talks to the learning platform. This crate reads no
+//! files: [`plan`] names them, and the page fetches them and gives them to an [`Archive`]. [`plan_site`] does
+//! the same for the whole site, and [`plan_figures`] for what figures need of it.
 
 mod manifest;
 mod pages;
@@ -50,8 +50,22 @@ pub enum FileContent {
     FigurePage(String),
 }
 
+/// The way in which a package of several lessons reports to the platform.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reporting {
+    /// As one item, which is completed when all its lessons are.
+    Combined,
+    /// As an item for each lesson. By default, Moodle then takes the best for the whole package.
+    PerLesson,
+}
+
 /// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
-pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, FileContent> {
+pub fn plan(
+    title: &str,
+    units: &[Unit],
+    reporting: Reporting,
+    listed: &str,
+) -> BTreeMap<String, FileContent> {
     let copy = |path: &str| (format!("site/{path}"), FileContent::SiteFile(path.to_owned()));
     let mut files: BTreeMap<_, _> =
         listed.lines().filter(|path| !path.starts_with(PROGRAMS)).map(copy).collect();
@@ -71,12 +85,21 @@ pub fn plan(title: &str, units: &[Unit], listed: &str) -> BTreeMap<String, FileC
             FileContent::SitePage { file: unit.site_page(), markdown: unit.markdown.clone() };
         unit_files.insert(unit.packed_page(n), page);
         items.push(manifest::Item {
+            id: (n + 1).to_string(),
             title: &unit.lesson.title,
             launch: pages::launch_file(n),
             files: unit_files.keys().cloned().collect(),
         });
         files.insert(pages::launch_file(n), FileContent::Text(pages::launch(unit, n)));
         files.extend(unit_files);
+    }
+    if reporting == Reporting::Combined && units.len() > 1 {
+        let own_files = files.keys().filter(|path| !shared.contains(path)).cloned().collect();
+        // With the first lesson's identifier, a platform could take that lesson's record for the course's.
+        let id = "all".to_owned();
+        items =
+            vec![manifest::Item { id, title, launch: pages::COURSE.to_owned(), files: own_files }];
+        files.insert(pages::COURSE.to_owned(), FileContent::Text(pages::course(title, units)));
     }
     files.insert(
         "imsmanifest.xml".to_owned(),
@@ -168,7 +191,28 @@ mod tests {
 
     fn planned(text: &str, is_own: bool) -> BTreeMap<String, FileContent> {
         let lesson = Lesson::parse("one.md", text).unwrap();
-        plan("Q&A", &[Unit { lesson, markdown: is_own.then(|| text.to_owned()) }], LISTED)
+        let unit = Unit { lesson, markdown: is_own.then(|| text.to_owned()) };
+        plan("Q&A", &[unit], Reporting::Combined, LISTED)
+    }
+
+    #[test]
+    fn several_lessons_are_one_item_unless_each_is_to_be_reported() {
+        let unit = |file| Unit { lesson: Lesson::parse(file, TEMPLATE).unwrap(), markdown: None };
+        let units = [unit("one.md"), unit("two.md")];
+        for (reporting, launches) in [
+            (Reporting::Combined, vec!["course.html"]),
+            (Reporting::PerLesson, vec!["launch-1.html", "launch-2.html"]),
+        ] {
+            let mut files = plan("Q&A", &units, reporting, LISTED);
+            let Some(FileContent::Text(manifest)) = files.remove("imsmanifest.xml") else {
+                panic!("no manifest")
+            };
+            let scos = manifest.split("\"sco\" href=\"").skip(1);
+            assert_eq!(scos.filter_map(|it| it.split('"').next()).collect::<Vec<_>>(), launches);
+            for path in files.keys() {
+                assert!(manifest.contains(&format!("<file href=\"{path}\"/>")), "{path}");
+            }
+        }
     }
 
     #[test]

@@ -3,12 +3,14 @@
 /// The most characters that the schema allows in a title.
 const MAX_TITLE_CHARS: usize = 200;
 
-/// A lesson in the course's table of contents.
+/// An entry in the course's table of contents: a lesson, or all lessons together.
 pub(super) struct Item<'a> {
+    /// The end of the identifier under which the platform keeps the learners' records.
+    pub(super) id: String,
     pub(super) title: &'a str,
     /// The page that the platform opens.
     pub(super) launch: String,
-    /// The other files that only this lesson needs.
+    /// The other files that only this item needs.
     pub(super) files: Vec<String>,
 }
 
@@ -16,16 +18,16 @@ pub(super) struct Item<'a> {
 pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> String {
     let mut contents = String::new();
     let mut resources = String::new();
-    for (Item { title, launch, files }, number) in items.iter().zip(1..) {
+    for Item { id, title, launch, files } in items {
         let title = title_element(title);
         let files = file_elements(files);
         contents += &format!(
             r#"
-      <item identifier="item-{number}" identifierref="sco-{number}">{title}</item>"#
+      <item identifier="item-{id}" identifierref="sco-{id}">{title}</item>"#
         );
         resources += &format!(
             r#"
-    <resource identifier="sco-{number}" type="webcontent" adlcp:scormtype="sco" href="{launch}">
+    <resource identifier="sco-{id}" type="webcontent" adlcp:scormtype="sco" href="{launch}">
       <file href="{launch}"/>{files}
       <dependency identifierref="shared"/>
     </resource>"#

@@ -1,4 +1,4 @@
-//! The pages of a package: one that launches each lesson, and a list of them for a static host.
+//! The pages of a package: those that launch one lesson or all, and a list of them for a static host.
 
 use maud::{DOCTYPE, Markup, html};
 
@@ -6,6 +6,9 @@ use crate::unit::Unit;
 
 /// The script in which the owner of a copy for figures lists the origins of other sites.
 pub(crate) const ALLOWED_HOSTS: &str = "allowed-hosts.js";
+
+/// The launch page of all lessons together.
+pub(crate) const COURSE: &str = "course.html";
 
 /// The option that leaves out the tab *Program*, and with it the *Run* of samples.
 const PANELS_WITHOUT_PROGRAM: &str = "&panels=results,sequence,wire,console,legend";
@@ -32,21 +35,41 @@ pub fn restrict_to_hosts(page: &str) -> String {
 
 /// Returns the page that frames the lesson with this index.
 pub(crate) fn launch(unit: &Unit, index: usize) -> String {
-    let title = &unit.lesson.title;
-    let panels = if unit.languages().is_empty() { PANELS_WITHOUT_PROGRAM } else { "" };
+    launch_page(&unit.lesson.title, [(index, unit)])
+}
+
+/// Returns the page that frames one lesson after the other.
+pub(crate) fn course(title: &str, units: &[Unit]) -> String {
+    launch_page(title, units.iter().enumerate())
+}
+
+/// Returns a launch page for lessons with their indexes. `launch.js` shows its menu if it has several.
+fn launch_page<'a>(title: &str, units: impl IntoIterator<Item = (usize, &'a Unit)>) -> String {
     let body = html! {
         main .launch {
             h1 { (title) }
             noscript { p { "This lesson needs JavaScript. Enable it, then open the lesson again." } }
             p #notice role="alert" hidden {}
             p #back hidden { a href="index.html" { "All lessons" } }
-            iframe #lesson title=(title) allow="fullscreen; clipboard-write"
-                data-page=(unit.packed_page(index))
-                data-options={ "embed=1" (panels) } {}
+            nav #course aria-label="Lessons" hidden {
+                select #lessons aria-label="Lesson" {
+                    @for (index, unit) in units {
+                        option value=(frame_address(unit, index)) { (unit.lesson.title) }
+                    }
+                }
+                span #progress role="status" {}
+                button #next type="button" hidden { "Next lesson" }
+            }
+            iframe #lesson title=(title) allow="fullscreen; clipboard-write" {}
         }
         script src="launch.js" {}
     };
     document(title, &body)
+}
+
+fn frame_address(unit: &Unit, index: usize) -> String {
+    let panels = if unit.languages().is_empty() { PANELS_WITHOUT_PROGRAM } else { "" };
+    format!("{}?embed=1{panels}", unit.packed_page(index))
 }
 
 /// Returns the list of lessons. Its links tell `launch.js` that no platform is to be expected.

@@ -9,7 +9,7 @@ pub(crate) const PROGRAMS: &str = "programs/";
 /// The large part of [`PROGRAMS`] that only Python needs.
 const PYTHON: &str = "programs/python/";
 
-/// A lesson of a course. SCORM calls it a sharable content object.
+/// A lesson of a course.
 #[derive(Debug, Clone)]
 pub struct Unit {
     /// The lesson.

@@ -7,14 +7,14 @@ use windtunnel_lesson::TEMPLATE;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, Review};
 use windtunnel_player::lesson_editor::{self, Draft, DraftId};
-use windtunnel_scorm::{FILE_LIST, Unit, plan};
+use windtunnel_scorm::{FILE_LIST, Reporting, Unit, plan};
 
 use super::drafts::DraftStore;
 use crate::actions::zip::{DOWNLOAD, Zip, download_button};
 use crate::browser::fetch::fetch_text;
 use crate::state::catalog;
 use crate::state::slices::{work_briefly, yield_to_browser};
-use crate::widgets::toggles::Checkbox;
+use crate::widgets::toggles::{Checkbox, checkbox};
 use crate::widgets::translation::phrase;
 
 /// A lesson that can be packed.
@@ -57,6 +57,8 @@ pub(in crate::pages) fn PackageForm(
         view! { <Checkbox checked on_change>{phrase(title)}</Checkbox> }.into_any()
     };
     let title = RwSignal::new(String::new());
+    let is_per_lesson = RwSignal::new(false);
+    let is_single = move || chosen.read().get(1).is_none();
     let list = LocalResource::new(catalog::lessons);
     let challenges = LocalResource::new(catalog::challenges);
     let draft_choices = move || {
@@ -83,8 +85,12 @@ pub(in crate::pages) fn PackageForm(
         choice_checkbox(Choice::BuiltIn(it.file.to_owned()), title)
     });
     // Typing changes the size too little to review the drafts again.
-    let contents =
-        move || plan_package(title.get_untracked(), chosen.get(), untrack(|| store.all()));
+    let contents = move || {
+        let reporting =
+            if is_per_lesson.get_untracked() { Reporting::PerLesson } else { Reporting::Combined };
+        plan_package(title.get_untracked(), reporting, chosen.get(), untrack(|| store.all()))
+    };
+    let explanation = move || phrase(if is_per_lesson.get() { PER_LESSON } else { COMBINED });
     view! {
         <div class="package">
             <p>
@@ -96,15 +102,25 @@ pub(in crate::pages) fn PackageForm(
                 <p class="quiet">"The lessons appear in the order in which you select them."</p>
                 <div class="package__lessons">{draft_choices}{built_in_choices}{playgrounds}</div>
             </details>
-            <label hidden=move || chosen.read().get(1).is_none()>
+            <label hidden=is_single>
                 "Course title "
                 <input placeholder=UNTITLED on:input=move |event| title.set(event_target_value(&event))/>
             </label>
+            <div hidden=is_single>
+                {checkbox(is_per_lesson, "Report each lesson separately")}
+                <p class="quiet">{explanation}</p>
+            </div>
             {download_button(DOWNLOAD, contents)}
         </div>
     }
     .into_any()
 }
+
+/// The sentences that say what a platform makes of several lessons.
+const COMBINED: &str =
+    "The package is completed when all its lessons are. Its score is their average.";
+const PER_LESSON: &str = "Your platform decides what counts. By default, Moodle takes the best lesson's \
+     score, and any one lesson completes the package.";
 
 /// The title of a course of several lessons that was given none.
 const UNTITLED: &str = "NATS JetStream";
@@ -112,6 +128,7 @@ const UNTITLED: &str = "NATS JetStream";
 /// Returns the contents of a package, or a sentence that says what is wrong.
 async fn plan_package(
     title: String,
+    reporting: Reporting,
     chosen: Vec<Choice>,
     drafts: Vec<Draft>,
 ) -> Result<Zip, String> {
@@ -131,7 +148,7 @@ async fn plan_package(
         (_, "") => UNTITLED,
         (_, given) => given,
     };
-    let files = plan(title, &units, &fetch_text(FILE_LIST).await?);
+    let files = plan(title, &units, reporting, &fetch_text(FILE_LIST).await?);
     Ok(Zip { name: format!("{}.zip", lesson_editor::file_stem(title)), files })
 }
 

@@ -30,7 +30,7 @@ export async function downloadInto(page, folder, label = "Download the zip") {
 }
 
 /** Packs the lessons with these titles as an author does, with the template as the draft, into `name`. */
-export async function pack(folder, name, lessons, title) {
+export async function pack(folder, name, lessons, { title, isPerLesson } = {}) {
   const [host, browser] = await Promise.all([startHost(), launch()]);
   try {
     const page = await browser.newPage();
@@ -42,6 +42,7 @@ export async function pack(folder, name, lessons, title) {
     await page.getByLabel("your draft").uncheck();
     for (const lesson of lessons) await page.getByLabel(lesson).check();
     if (title) await page.getByLabel("Course title").fill(title);
+    if (isPerLesson) await page.getByLabel("Report each lesson separately").check();
     await downloadInto(page, join(folder, name));
   } finally {
     await Promise.all([browser.close(), host.stop()]);
