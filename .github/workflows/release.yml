@@ -10,7 +10,7 @@ permissions:
 
 env:
   # The same as in ci.yml.
-  RUSTUP_TOOLCHAIN: "1.95.0"
+  RUSTUP_TOOLCHAIN: "1.100.1"
 
 jobs:
   build:
@@ -23,7 +23,7 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --target wasm32-unknown-unknown
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 26
       - run: cargo xtask build
       # In a folder, so that unpacking scatters nothing. The site works below any path.
       - run: |

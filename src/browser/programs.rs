@@ -11,7 +11,7 @@ use super::fetch::check_version;
 use super::url_options::site_url;
 
 const NOT_BUILT: &str = "This copy of the site cannot run programs: the folder “programs” is missing. To \
-                         build it, install Node 20 or newer, run npm ci, and build the site again.";
+                         build it, install Node 26 or newer, run npm ci, and build the site again.";
 const NOT_LOADED: &str = "The files for programs cannot be loaded: the connection failed, or Windtunnel \
      has been updated. Reload the page.";
 

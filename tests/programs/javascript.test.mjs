@@ -24,7 +24,7 @@ async function startProgram(t, seed = 1) {
   async function send(event) {
     const effects = [];
     const end = now + 10 * SECOND;
-    for (let events = [event]; now <= end; ) {
+    for (let events = [event]; now <= end;) {
       const reply = await worker.turn(now, ...events);
       effects.push(...reply.acts);
       events = reply.acts.flatMap(answer);

@@ -27,7 +27,7 @@ async function send(event) {
   const effects = [];
   const end = now + 10 * SECOND;
   let reply;
-  for (let events = [event]; now <= end; ) {
+  for (let events = [event]; now <= end;) {
     reply = await worker.turn(now, ...events);
     effects.push(...reply.acts);
     events = reply.acts.flatMap(answer);

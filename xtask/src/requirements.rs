@@ -196,10 +196,10 @@ fn webkit_packages(os_release: &str) -> &'static [&'static str] {
 
 /// Fails unless Node and npm are there. Installs nothing.
 pub(crate) fn check_node(sh: &Shell) -> Result<()> {
-    let check = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
+    let check = "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)";
     probe(cmd!(sh, "node -e {check}"))
         .and(which::which("npm").ok().map(drop))
-        .context("Node.js 20 or later with npm is not on the PATH (https://nodejs.org)")
+        .context("Node.js 26 or later with npm is not on the PATH (https://nodejs.org)")
 }
 
 /// Returns the browser for the tests: `$CHROMIUM`, or a Chromium or Chrome in a usual place.

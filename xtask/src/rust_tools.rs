@@ -55,7 +55,7 @@ pub(crate) const TRUNK: RustTool = RustTool {
 };
 
 /// The version of wasm-bindgen, which must be that of the crate in the page.
-pub(crate) const WASM_BINDGEN_VERSION: &str = "0.2.130";
+pub(crate) const WASM_BINDGEN_VERSION: &str = "0.2.132";
 
 pub(crate) const WASM_TEST_RUNNER: RustTool = RustTool {
     package: "wasm-bindgen-cli",

@@ -12,8 +12,8 @@ const NATS_SERVER_VERSION: &str = "2.15.1";
 const NATS_CLI_VERSION: &str = "0.5.0";
 const NATS_PY_VERSION: &str = "2.17.0";
 const TZDATA_VERSION: &str = "2026.6";
-const GO_VERSION: &str = "1.27.3";
-const RUFF_VERSION: &str = "0.17.8";
+const GO_VERSION: &str = "1.27.5";
+const RUFF_VERSION: &str = "0.17.9";
 
 /// Returns the folder of the installed tools.
 pub(crate) fn folder() -> PathBuf {
@@ -39,11 +39,11 @@ pub(crate) fn node_packages(sh: &Shell) -> Result<()> {
 
 /// Returns the name of a Python that is new enough and has pip. On Windows it is not `python3`.
 pub(crate) fn python(sh: &Shell) -> Result<&'static str> {
-    let check = "import pip, sys; sys.exit(sys.version_info < (3, 11))";
+    let check = "import pip, sys; sys.exit(sys.version_info < (3, 15))";
     ["python3", "python", "py"]
         .into_iter()
         .find(|python| probe(cmd!(sh, "{python} -c {check}")).is_some())
-        .context("Python 3.11 or later with pip is not on the PATH")
+        .context("Python 3.15 or later with pip is not on the PATH")
 }
 
 /// Installs the real nats-server and returns its path.

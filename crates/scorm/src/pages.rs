@@ -1,6 +1,6 @@
 //! The pages of a package: those that launch one lesson or all, and a list of them for a static host.
 
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 
 use crate::unit::Unit;
 
@@ -87,7 +87,7 @@ pub(crate) fn index(title: &str, units: &[Unit]) -> String {
     document(title, &body)
 }
 
-fn document(title: &str, body: &Markup) -> String {
+fn document(title: &str, body: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {

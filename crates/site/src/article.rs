@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 use windtunnel_lesson::course::{self, CourseTopic};
 use windtunnel_lesson::{LookOf, Motif, page};
@@ -101,8 +101,8 @@ impl Article {
     fn page(
         &self,
         file: String,
-        place: &Markup,
-        ending: &Markup,
+        place: &Html,
+        ending: &Html,
         catalog: &Catalog,
         is_draft: bool,
     ) -> Result<Page> {
@@ -113,14 +113,15 @@ impl Article {
                 Section::Text(html) => text += &with_icons(html, &icons),
                 Section::Figure(placed) => {
                     let figure = article_figure::draw(placed, catalog, is_draft);
-                    text += &figure.with_context(|| format!("{file}: {}", placed.file))?.0;
+                    text +=
+                        &figure.with_context(|| format!("{file}: {}", placed.file))?.into_string();
                 }
             }
         }
         let body = html! {
             div .article {
                 header { (brand()) (place) (theme_button()) }
-                main { (PreEscaped(text)) (ending) }
+                main { (Html::from_already_escaped(text)) (ending) }
             }
             script src="embed.js" defer {}
             script src="article.js" defer {}
@@ -131,7 +132,7 @@ impl Article {
             title: format!("{} · NATS JetStream in Windtunnel", self.title),
             description: self.lede.clone(),
             picture: None,
-            body,
+            body: body.into_string(),
         })
     }
 }
@@ -142,13 +143,13 @@ fn with_icons(html: &str, icons: &BTreeMap<String, Motif>) -> String {
     for (name, motif) in icons {
         let plain = html! { code { (name) } };
         let with_icon = html! { code { (icon(Icon::Motif(*motif))) (name) } };
-        html = html.replace(&plain.0, &with_icon.0);
+        html = html.replace(&plain.into_string(), &with_icon.into_string());
     }
     html
 }
 
 /// Draws the folded list of all chapters. `current` is none in the tour.
-fn chapter_list(current: Option<CourseTopic>) -> Markup {
+fn chapter_list(current: Option<CourseTopic>) -> Html {
     let number = course::topics().position(|topic| Some(topic) == current);
     html! {
         details .article__chapters {
@@ -225,7 +226,7 @@ fn address(link: &str) -> Option<String> {
 }
 
 /// Draws *Next*, and the other ways through a topic.
-fn ending(topic: CourseTopic, catalog: &Catalog) -> Markup {
+fn ending(topic: CourseTopic, catalog: &Catalog) -> Html {
     let playground = page::for_lesson(topic.playground.file);
     let challenge = topic.challenge().and_then(|name| catalog.entry(name));
     let lessons: Vec<_> = topic.lessons().filter_map(|name| catalog.entry(name)).collect();

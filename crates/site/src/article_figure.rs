@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, ensure};
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_console::Session;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
@@ -45,7 +45,7 @@ pub(crate) struct Placed {
 }
 
 /// Draws a figure with its folds.
-pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result<Markup> {
+pub(crate) fn draw(placed: &Placed, catalog: &Catalog, is_draft: bool) -> Result<Html> {
     let figure = catalog.figure(&placed.file)?;
     let source = catalog.text(&placed.file)?;
     let height = if is_draft { USUAL_FIGURE_HEIGHT } else { estimated_height(figure)? };
@@ -134,7 +134,7 @@ fn code(line: &str, world: &World) -> Result<Code> {
 }
 
 /// Draws the calls in all languages, of which one is shown.
-fn listings(codes: &[Code]) -> Markup {
+fn listings(codes: &[Code]) -> Html {
     html! {
         select aria-label="Language" translate="no" {
             @for language in Language::ALL { option { (language) } }
@@ -151,6 +151,6 @@ fn listings(codes: &[Code]) -> Markup {
 }
 
 /// Draws the button that copies the listing below its paragraph.
-fn copy_button(label: &str) -> Markup {
+fn copy_button(label: &str) -> Html {
     html! { button type="button" .btn.ghost data-copy aria-live="polite" { (label) } }
 }

@@ -1,7 +1,7 @@
 //! Controls as static HTML. `boot.js` hands what the visitor does with them to the live control that has the
 //! same `data-control`. Fields, sliders and file pickers are twins of the components in `src/controls`.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_lesson::controls::{ControlKind, ControlState};
 use windtunnel_model::controls::ControlsView;
 use windtunnel_shapes::html::{button, control_class, heading, setting};
@@ -9,7 +9,7 @@ use windtunnel_shapes::html::{button, control_class, heading, setting};
 use crate::picture::drawing;
 
 /// Draws the controls in their states.
-pub(crate) fn list(view: &ControlsView) -> Markup {
+pub(crate) fn list(view: &ControlsView) -> Html {
     html! {
         div .controls role="group" aria-label="Controls" {
             @for index in 0..view.states.len() { (one(view, index, false)) }
@@ -18,7 +18,7 @@ pub(crate) fn list(view: &ControlsView) -> Markup {
 }
 
 /// Draws the controls of a figure, where a hidden one keeps its room.
-pub(crate) fn in_figure(view: &ControlsView) -> Markup {
+pub(crate) fn in_figure(view: &ControlsView) -> Html {
     html! {
         div .controls role="group" aria-label="Controls" {
             @for place in view.controls.figure_places() {
@@ -28,7 +28,7 @@ pub(crate) fn in_figure(view: &ControlsView) -> Markup {
     }
 }
 
-fn one(view: &ControlsView, index: usize, is_figure: bool) -> Markup {
+fn one(view: &ControlsView, index: usize, is_figure: bool) -> Html {
     let state = &view.states[index];
     let control = &view.controls.all[index];
     let id = format!("still-control-{index}");

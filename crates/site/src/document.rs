@@ -1,7 +1,7 @@
 //! A page of the site: Trunk's `index.html` with a title, a description and a body of its own.
 
 use anyhow::{Context, Result};
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_model::ViewModel;
 use windtunnel_shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
@@ -21,8 +21,8 @@ pub(crate) struct Page {
     pub(crate) description: String,
     /// The moment that its picture shows, if it has one.
     pub(crate) picture: Option<ViewModel>,
-    /// The static content, shown until the engine runs.
-    pub(crate) body: Markup,
+    /// The HTML of the static content, shown until the engine runs.
+    pub(crate) body: String,
 }
 
 impl Page {
@@ -48,7 +48,7 @@ impl Page {
             replace(&mut html, "<p id=\"no-script\"", "</p>", "")?;
         }
         replace(&mut html, "<title>", "</title>", &self.head(url).into_string())?;
-        replace(&mut html, "<!-- still", "-->", &protect_code(&self.body.0))?;
+        replace(&mut html, "<!-- still", "-->", &protect_code(&self.body))?;
         Ok(html)
     }
 
@@ -58,7 +58,7 @@ impl Page {
     }
 
     /// Returns the tags for search engines and link previews.
-    fn head(&self, url: Option<&str>) -> Markup {
+    fn head(&self, url: Option<&str>) -> Html {
         let path = if self.file == START { "" } else { &self.file };
         html! {
             title { (self.title) }

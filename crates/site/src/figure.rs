@@ -1,6 +1,6 @@
 //! A figure before the engine has loaded. It arranges the same parts as the live one in `src/pages/figure`.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
 use windtunnel_shapes::html::{
     back_button, caption, forward_button, open_link, play_button, reset_button, skip_button,
@@ -10,7 +10,7 @@ use crate::controls;
 use crate::picture::{chart, drawing, needing_styles, patterns, still};
 
 /// Draws a player's first moment as a figure, which links to the page with this address.
-pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) -> Markup {
+pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) -> Html {
     let pictures = FIGURE_WIDTHS.map(|width| picture(player, width, max_picture_height));
     let model = player.view_model();
     html! {
@@ -40,7 +40,7 @@ pub(crate) fn draw(player: &mut Player, address: &str, max_picture_height: f64) 
 }
 
 /// Draws the picture that `style/figure.css` shows from this width on.
-fn picture(player: &mut Player, width: f64, max_height: f64) -> Markup {
+fn picture(player: &mut Player, width: f64, max_height: f64) -> Html {
     let height = player.figure_height(width).min(max_height);
     let picture = still(figure_image::lay_out(player, width, max_height));
     let picture = picture.attr("class", "figure__picture");

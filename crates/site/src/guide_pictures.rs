@@ -39,7 +39,7 @@ mod tests {
     fn the_guides_show_all_pictures_and_no_others_with_size_and_description() {
         let mut shown = BTreeSet::new();
         for page in guides::all().map(guides::Guide::page) {
-            for tag in page.body.0.split("<img ").skip(1) {
+            for tag in page.body.split("<img ").skip(1) {
                 let parts: Vec<&str> = tag.split('"').take(10).collect();
                 let [_, "lazy", " width=", width, " height=", height, _, path, " alt=", alt] =
                     parts[..]

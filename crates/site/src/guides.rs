@@ -1,6 +1,6 @@
 //! The guides in `docs/` as pages of the site, from the same Markdown. They need no engine.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use windtunnel_lesson::page;
 
 use crate::document::Page;
@@ -87,7 +87,7 @@ impl Guide {
         self.text.lines().next().unwrap_or_default().trim_start_matches("# ")
     }
 
-    fn body(&self) -> Markup {
+    fn body(&self) -> Html {
         html! {
             div .start {
                 header .header { (brand()) }
@@ -115,15 +115,17 @@ impl Guide {
             title: format!("{} · Windtunnel", self.title()),
             description: format!("A guide to Windtunnel: {}.", self.about),
             picture: None,
-            body: self.body(),
+            body: self.body().into_string(),
         }
     }
 
-    fn html(&self) -> Markup {
+    fn html(&self) -> Html {
         let html = markdown::to_html(markdown::parse(self.text, address));
         let html = guide_pictures::with_sizes(html);
         // The content security policy allows no inline style.
-        PreEscaped(html.replace(r#"style="text-align: right""#, r#"class="number""#))
+        Html::from_already_escaped(
+            html.replace(r#"style="text-align: right""#, r#"class="number""#),
+        )
     }
 }
 
@@ -139,14 +141,13 @@ mod tests {
         }
         let pages: Vec<Page> = all().map(Guide::page).collect();
         for page in &pages {
-            let links =
-                page.body.0.split("<a href=\"").skip(1).filter_map(|it| it.split('"').next());
+            let links = page.body.split("<a href=\"").skip(1).filter_map(|it| it.split('"').next());
             for (file, id) in
                 links.filter(|it| !it.contains("://")).filter_map(|it| it.split_once('#'))
             {
                 let target = pages.iter().find(|it| it.file == file).unwrap_or(page);
                 assert!(
-                    target.body.0.contains(&format!("id=\"{id}\"")),
+                    target.body.contains(&format!("id=\"{id}\"")),
                     "{}: {file}#{id}",
                     page.file
                 );

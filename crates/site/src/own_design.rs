@@ -1,13 +1,13 @@
 //! The door to a design of one's own, on the start page and at the end of the last chapter.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_lesson::page;
 
 /// The words that lead to it.
 pub(crate) const TITLE: &str = "Build your own";
 
 /// Draws the two kinds of links to begin with, and the ways to learn more.
-pub(crate) fn choice() -> Markup {
+pub(crate) fn choice() -> Html {
     let start = |file: &str| page::for_lesson(file) + "?tab=console";
     html! {
         div .own-design {

@@ -4,10 +4,10 @@
 //! the style sheets show one that fits the available width. A layout that is too high is cut off, as on the
 //! live stage.
 
-use maud::{Markup, PreEscaped};
+use maud::Html;
 use windtunnel_model::{ChartView, LayoutHints, ViewModel};
 use windtunnel_player::{Player, PlayerCommand};
-use windtunnel_shapes::html::{self, Html};
+use windtunnel_shapes::html;
 use windtunnel_shapes::{Icon, Shape, background, svg};
 
 /// A stage for which a picture is laid out.
@@ -57,7 +57,7 @@ impl StageSize {
 
     /// Draws the player's moment for this size. Its width and height are the least at which all labels have
     /// 11 px. The page needs [`patterns`] for it.
-    pub(crate) fn draw(self, player: &mut Player) -> Markup {
+    pub(crate) fn draw(self, player: &mut Player) -> Html {
         let model = self.lay_out(player);
         let bounds = model.stage.bounds;
         let picture = still(model).attr("class", format!("still__stage {}", self.class));
@@ -75,7 +75,7 @@ pub(crate) fn still(mut model: ViewModel) -> Shape {
 }
 
 /// Returns the patterns that all pictures of a page share: inside a hidden one, they would not be drawn.
-pub(crate) fn patterns() -> Markup {
+pub(crate) fn patterns() -> Html {
     let shared = Shape::new("svg").children(background().into_iter().filter(is_patterns));
     drawing(&shared.attr("class", "unseen").attr("aria-hidden", "true"))
 }
@@ -85,12 +85,12 @@ fn is_patterns(shape: &Shape) -> bool {
 }
 
 /// Returns a shape as a part of a page. It escapes its texts itself.
-pub(crate) fn drawing(shape: &Shape) -> Markup {
-    PreEscaped(Html(shape).to_string())
+pub(crate) fn drawing(shape: &Shape) -> Html {
+    Html::from_already_escaped(html::Html(shape).to_string())
 }
 
 /// Returns a shape that is hidden where a browser blocks the style sheets: see `style/base.css`.
-pub(crate) fn needing_styles(mut shape: Shape) -> Markup {
+pub(crate) fn needing_styles(mut shape: Shape) -> Html {
     if let Some((_, class)) = shape.attributes.iter_mut().find(|(name, _)| *name == "class") {
         class.to_mut().push_str(" needs-styles");
     }
@@ -98,20 +98,20 @@ pub(crate) fn needing_styles(mut shape: Shape) -> Markup {
 }
 
 /// Returns a chart, which would be a black box without the style sheets.
-pub(crate) fn chart(view: &ChartView) -> Markup {
+pub(crate) fn chart(view: &ChartView) -> Html {
     needing_styles(html::chart(view, None))
 }
 
 /// Returns the logo and the name, as a link to the start page.
-pub(crate) fn brand() -> Markup {
+pub(crate) fn brand() -> Html {
     drawing(&html::brand())
 }
 
-pub(crate) fn icon(icon: Icon) -> Markup {
+pub(crate) fn icon(icon: Icon) -> Html {
     drawing(&windtunnel_shapes::icon(icon))
 }
 
 /// Returns the button that changes the theme, once a script or the engine has given it a handler.
-pub(crate) fn theme_button() -> Markup {
+pub(crate) fn theme_button() -> Html {
     maud::html! { button type="button" #theme .btn.ghost.theme aria-label="Change the theme" { (icon(Icon::Theme)) } }
 }

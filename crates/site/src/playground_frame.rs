@@ -2,7 +2,7 @@
 //! `src/pages`, so the same style sheets lay it out, and nothing moves when the engine takes over.
 //! `tests/e2e/stills.test.mjs` compares the two.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_lesson::course::CourseTopic;
 use windtunnel_lesson::{Lesson, page, playground};
 use windtunnel_player::Player;
@@ -14,7 +14,7 @@ use crate::controls;
 use crate::picture::{MEDIUM, NARROW, SMALL, WIDE_PLAYGROUND, brand, chart, drawing, icon};
 
 /// Returns the frame of a playground, with its `text` and its player's first moment.
-pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> Markup {
+pub(crate) fn frame(playground: &Lesson, text: &Html, player: &mut Player) -> Html {
     let model = player.view_model();
     let controls = model.controls.map(|view| controls::list(&view));
     html! {
@@ -68,17 +68,18 @@ pub(crate) fn frame(playground: &Lesson, text: &Markup, player: &mut Player) -> 
     }
 }
 
-fn tab_button(tab: DrawerTab) -> Markup {
+fn tab_button(tab: DrawerTab) -> Html {
     html! { button type="button" .for-typing[tab.is_for_typing()] { (tab.name()) } }
 }
 
-fn header(current: &Lesson) -> Markup {
+fn header(current: &Lesson) -> Html {
     let link = |class: &str, target: playground::PublishedPlayground| {
         let is_current = (*target.file == *current.file).then_some("page");
         let href = page::for_lesson(target.file);
         html! { a class=(class) href=(href) aria-current=[is_current] { (target.title()) } }
     };
-    let menu = |content: Markup| html! { span .popover.menu-button { span .popover__button { (content) } } };
+    let menu =
+        |content: Html| html! { span .popover.menu-button { span .popover__button { (content) } } };
     html! {
         div .header.workbar {
             div .header__place {
@@ -113,7 +114,7 @@ fn header(current: &Lesson) -> Markup {
     }
 }
 
-fn playback_bar() -> Markup {
+fn playback_bar() -> Html {
     html! {
         div .playback {
             div .playback__row {

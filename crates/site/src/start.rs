@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::{Result, ensure};
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_lesson::course::{self, CourseTopic};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, LessonSummary, TALK_FOLDER};
 use windtunnel_lesson::{Lesson, page, playground};
@@ -102,11 +102,11 @@ pub(crate) fn page(catalog: &Catalog) -> Result<Page> {
         title: "Windtunnel: NATS JetStream made visible".to_owned(),
         description: "See how NATS JetStream works: whole clusters, simulated in your browser, with every message visible.".to_owned(),
         picture: Some(MEDIUM.lay_out(&mut player)),
-        body,
+        body: body.into_string(),
     })
 }
 
-fn header() -> Markup {
+fn header() -> Html {
     html! {
         header .header {
             (brand())
@@ -122,7 +122,7 @@ fn header() -> Markup {
     }
 }
 
-fn hero(player: &mut Player) -> Markup {
+fn hero(player: &mut Player) -> Html {
     html! {
         section .hero aria-labelledby="hero-title" {
             div .hero__words {
@@ -154,7 +154,7 @@ fn hero(player: &mut Player) -> Markup {
     }
 }
 
-fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
+fn section(id: &str, title: &str, remark: &str, content: &Html) -> Html {
     html! {
         section id=(id) aria-labelledby={ (id) "-title" } {
             h2 id={ (id) "-title" } { (title) @if !remark.is_empty() { " " small { (remark) } } }
@@ -164,7 +164,7 @@ fn section(id: &str, title: &str, remark: &str, content: &Markup) -> Markup {
 }
 
 /// Draws the card that leads to a topic's chapter. Its lessons and its challenge are folded.
-fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Result<Markup> {
+fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Result<Html> {
     let entries = topic.lessons().chain(topic.challenge()).filter_map(|name| catalog.entry(name));
     let lessons = count(topic.lessons().count() as u64, "lesson");
     Ok(html! {
@@ -186,7 +186,7 @@ fn card(topic: CourseTopic, playground: &Lesson, catalog: &Catalog) -> Result<Ma
     })
 }
 
-fn lesson_link(entry: &LessonSummary) -> Markup {
+fn lesson_link(entry: &LessonSummary) -> Html {
     let is_challenge = entry.file.starts_with(CHALLENGE_FOLDER);
     html! {
         a .topic__lesson href=(page::for_lesson(&entry.file)) title=(entry.summary) data-file=(entry.file) {
@@ -200,7 +200,7 @@ fn lesson_link(entry: &LessonSummary) -> Markup {
 }
 
 /// Draws the playgrounds that have no chapter.
-fn more(playgrounds: &[Arc<Lesson>]) -> Markup {
+fn more(playgrounds: &[Arc<Lesson>]) -> Html {
     html! {
         p .start__more {
             "More playgrounds:"
@@ -210,7 +210,7 @@ fn more(playgrounds: &[Arc<Lesson>]) -> Markup {
     }
 }
 
-fn talks(catalog: &Catalog) -> Result<Markup> {
+fn talks(catalog: &Catalog) -> Result<Html> {
     let talks: BTreeMap<&str, &LessonSummary> = catalog
         .talks
         .iter()
@@ -240,7 +240,7 @@ fn talks(catalog: &Catalog) -> Result<Markup> {
     })
 }
 
-fn embed() -> Markup {
+fn embed() -> Html {
     html! {
         div .start__card {
             pre .start__embed { r#"<wind-tunnel playground="mirror">"# }
@@ -260,7 +260,7 @@ fn embed() -> Markup {
     }
 }
 
-fn guide_links() -> Markup {
+fn guide_links() -> Html {
     html! {
         ul .start__card.start__links {
             @for guide in guides::FIRST {

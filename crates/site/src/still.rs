@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::Result;
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::prose::{Block, LinkTarget, StyledText};
 use windtunnel_lesson::{Lesson, Part, check, page};
@@ -83,7 +83,7 @@ pub(crate) fn playground(playground: &Arc<Lesson>, is_draft: bool) -> Result<Pag
     } else {
         let mut player = Player::for_lesson(Arc::clone(playground))?;
         let frame = frame(playground, &text, &mut player);
-        let pictures = Pictures::draw(&mut player, &Markup::default());
+        let pictures = Pictures::draw(&mut player, &Html::default());
         let figure = figure::draw(&mut player, &page::for_lesson(&playground.file), f64::INFINITY);
         Pictures { frame: Some(frame), figure: Some(figure), ..pictures }
     };
@@ -156,8 +156,8 @@ fn body(
     lang: Option<&str>,
     pictures: &Pictures,
     start_label: &str,
-    text: &Markup,
-) -> Markup {
+    text: &Html,
+) -> String {
     html! {
         main #still .still.has-frame[pictures.frame.is_some()] {
             h1 .still__title lang=[lang] { (title) }
@@ -171,16 +171,17 @@ fn body(
             template #figure { div #still .figure-page { (figure) } }
         }
     }
+    .into_string()
 }
 
 /// The pictures of a page.
 struct Pictures {
     /// All layouts, of which the style sheets show one.
-    markup: Markup,
+    markup: Html,
     /// The whole page of a playground, which takes the place of everything else outside embeds.
-    frame: Option<Markup>,
+    frame: Option<Html>,
     /// A playground as a figure, which `src/js/figure.js` shows instead if the address asks for that.
-    figure: Option<Markup>,
+    figure: Option<Html>,
     /// The moment for the picture files.
     model: Option<ViewModel>,
 }
@@ -188,7 +189,7 @@ struct Pictures {
 impl Pictures {
     /// Draws the player's moment. `wide_layout` is what the engine shows at first in a wide window, where it
     /// takes over at once.
-    fn draw(player: &mut Player, wide_layout: &Markup) -> Self {
+    fn draw(player: &mut Player, wide_layout: &Html) -> Self {
         let is_large = player.world().topology().clusters.len() > 2;
         let markup = html! {
             (patterns())
@@ -247,7 +248,7 @@ fn count(shape: &Shape) -> usize {
 }
 
 /// Returns what there is to read in a part of a lesson.
-fn part(part: &Part) -> Markup {
+fn part(part: &Part) -> Html {
     html! {
         @match part {
             Part::Prose(prose) => (block(prose)),
@@ -267,7 +268,7 @@ fn part(part: &Part) -> Markup {
     }
 }
 
-fn block(prose: &Block) -> Markup {
+fn block(prose: &Block) -> Html {
     let nested = |blocks: &[Block]| html! { @for inner in blocks { (block(inner)) } };
     html! {
         @match prose {
@@ -287,7 +288,7 @@ fn block(prose: &Block) -> Markup {
 }
 
 /// Returns a call as code, in the language that the page shows at first.
-fn sample(code: &Code) -> Markup {
+fn sample(code: &Code) -> Html {
     let language = Language::default();
     html! {
         figure {
@@ -297,7 +298,7 @@ fn sample(code: &Code) -> Markup {
     }
 }
 
-fn words(text: &[StyledText]) -> Markup {
+fn words(text: &[StyledText]) -> Html {
     let styled = |words: &StyledText| {
         html! {
             @if words.strong { strong { (words.text) } }

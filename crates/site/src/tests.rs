@@ -24,7 +24,7 @@ fn catalog() -> Catalog {
 /// Asserts that no picture of a page must be scaled down to be as narrow as its size.
 fn assert_pictures_fit(page: &Page) {
     for size in [MEDIUM, NARROW, SMALL] {
-        let (_, rest) = page.body.0.split_once(&format!("{}\" width=\"", size.class)).unwrap();
+        let (_, rest) = page.body.split_once(&format!("{}\" width=\"", size.class)).unwrap();
         let width: f64 = rest.split('"').next().unwrap().parse().unwrap();
         assert!(width <= size.width, "{}: {} is {width} px wide", page.file, size.class);
     }
@@ -34,9 +34,9 @@ fn assert_pictures_fit(page: &Page) {
 fn guides_and_articles_link_to_pages_that_exist() {
     let pages = pages(&catalog(), true).unwrap();
     let class = pages.iter().find(|it| it.file == "guide-class.html").unwrap();
-    assert!(class.body.0.contains("href=\"talk-worker-dies.html?present=1\""));
+    assert!(class.body.contains("href=\"talk-worker-dies.html?present=1\""));
     for page in &pages {
-        let links = page.body.0.split(" href=\"").skip(1);
+        let links = page.body.split(" href=\"").skip(1);
         let files = links.filter_map(|it| it.split(['"', '?', '#']).next());
         for file in files.filter(|file| file.ends_with(".html") && !file.contains("://")) {
             assert!(pages.iter().any(|page| page.file == file), "{}: {file}", page.file);
@@ -89,7 +89,7 @@ fn the_tour_begins_with_a_figure_that_moves_and_follows_the_order_of_the_chapter
     let mut topics: Vec<_> = figures.iter().filter_map(topic_of).collect();
     topics.dedup();
     assert_eq!(topics, course::topics().collect::<Vec<_>>());
-    let html = article::tour(&catalog, true).unwrap().body.0;
+    let html = article::tour(&catalog, true).unwrap().body;
     for topic in topics {
         assert!(html.contains(&page::for_chapter(topic.name)), "{}", topic.name);
     }
@@ -135,7 +135,7 @@ fn every_page_is_linked_and_has_a_picture_that_needs_no_browser() {
     let css = ColorScheme::Light.resolve(&css);
     let painter = Painter::new(&css, ColorScheme::Light);
     let is_entrance = |it: &&Page| it.file == document::START || it.file.starts_with("chapter-");
-    let entrances: String = pages.iter().filter(is_entrance).map(|it| it.body.0.as_str()).collect();
+    let entrances: String = pages.iter().filter(is_entrance).map(|it| it.body.as_str()).collect();
     for page in &pages {
         let (Some(model), file) = (&page.picture, &page.file) else { continue };
         let html = page.html(TEMPLATE, Some(URL)).unwrap();
@@ -183,7 +183,7 @@ fn a_still_has_the_language_of_its_lesson() {
     let text = read(&root().join("content/talks/worker-dies.md")).unwrap();
     let text = text.replacen("title:", "lang: pt-BR\ntitle:", 1);
     let lesson = Arc::new(Lesson::parse("talks/worker-dies.md", &text).unwrap());
-    let html = still::lesson(&lesson, true).unwrap().body.0;
+    let html = still::lesson(&lesson, true).unwrap().body;
     assert_eq!(html.matches(" lang=\"pt-BR\"").count(), 2, "{html}");
 }
 
@@ -192,7 +192,7 @@ fn a_lesson_has_its_code_in_its_step() {
     let file = "put-get-revision.md";
     let text = read(&root().join("content/lessons").join(file)).unwrap();
     let lesson = Arc::new(Lesson::parse(file, &text).unwrap());
-    let html = still::lesson(&lesson, false).unwrap().body.0;
+    let html = still::lesson(&lesson, false).unwrap().body;
     let with_code = |text: &str, heading: &str, code: &str| -> Vec<bool> {
         text.split(heading).take(1 + lesson.steps.len()).map(|step| step.contains(code)).collect()
     };
@@ -204,7 +204,7 @@ fn a_lesson_has_its_code_in_its_step() {
 fn the_static_page_of_a_challenge_has_its_task_but_not_its_solution() {
     let catalog = catalog();
     for entry in &catalog.challenges {
-        let html = still::lesson(&catalog.lesson(entry).unwrap(), true).unwrap().body.0;
+        let html = still::lesson(&catalog.lesson(entry).unwrap(), true).unwrap().body;
         let (_, after_task) = html.split_once("Your turn").unwrap();
         assert!(!after_task.contains("<h2>"), "{}", entry.file);
     }

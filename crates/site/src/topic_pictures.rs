@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, Result};
-use maud::{Markup, html};
+use maud::{Html, html};
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_model::LayoutHints;
@@ -44,7 +44,7 @@ const MOMENTS: [Moment; 9] = [
 ///
 /// # Errors
 /// The topic has no moment here, or its figure does not exist.
-pub(crate) fn picture(topic: &str, catalog: &Catalog) -> Result<Markup> {
+pub(crate) fn picture(topic: &str, catalog: &Catalog) -> Result<Html> {
     let moment = MOMENTS.iter().find(|it| it.topic == topic);
     let moment = moment.with_context(|| format!("add {topic} to MOMENTS"))?;
     let figure = catalog.figure(&format!("{FIGURE_FOLDER}{}.md", moment.figure))?;

@@ -31,7 +31,7 @@ def cluster_of(snippet, target):
     return target.fields.get("cluster", snippet["home"])
 
 
-def own_streams(snippet: dict, target: "Target", moment: str) -> list[dict]:
+def own_streams(snippet: dict, target: Target, moment: str) -> list[dict]:
     """The engine's streams in the cluster of a snippet, `before` it or as it shows them (`streams`)."""
     return [stream for stream in snippet[moment] if stream["cluster"] == cluster_of(snippet, target)]
 

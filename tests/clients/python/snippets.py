@@ -179,7 +179,7 @@ async def eventually(check: Callable[[], Awaitable[None]], patience: float = PAT
     while True:
         try:
             return await check()
-        except (AssertionError, ApiError):
+        except AssertionError, ApiError:
             if time.monotonic() > end:
                 raise
             await asyncio.sleep(0.03)

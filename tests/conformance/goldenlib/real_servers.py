@@ -206,7 +206,7 @@ class RealServers(Servers):
         try:
             with LOOPBACK_HTTP.open(f"http://{HOST}:{self.mon[n]}{path}", timeout=2) as r:
                 return json.loads(r.read())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return None
 
     def _running(self):

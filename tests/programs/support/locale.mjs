@@ -54,11 +54,7 @@ const CASES = [
   ["Intl.DateTimeFormat().resolvedOptions().timeZone", "UTC"],
   ["Intl.DateTimeFormat().format()", "1/1/1970"],
   ["Intl.DateTimeFormat().formatToParts().at(-1).value", "1970"],
-  // Node 20 has no navigator.
-  [
-    'globalThis.navigator ? [navigator.language, ...navigator.languages].join() : "en-US,en-US"',
-    "en-US,en-US",
-  ],
+  ["[navigator.language, ...navigator.languages].join()", "en-US,en-US"],
   ["typeof Temporal + typeof date.toTemporalInstant", "undefinedundefined"],
 ];
 

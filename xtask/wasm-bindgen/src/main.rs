@@ -1,6 +1,8 @@
 //! The part of wasm-bindgen's CLI that Trunk calls. The real CLI also has a test runner, whose web server and
 //! HTTP client make up most of its dependencies. This one compiles sooner, and skips an unchanged module.
 
+#![allow(clippy::print_stdout, reason = "Trunk reads the version from standard output")]
+
 use std::fs::{self, File};
 use std::path::PathBuf;
 

@@ -79,38 +79,10 @@ fn present(draft: &TalkDraft) -> Player {
 
 #[test]
 fn a_pasted_failure_becomes_a_talk_with_the_same_ending_also_after_a_reload_and_from_a_link() {
-    {
-        let mut player = open_playground("replicas");
-        for line in LOST_ORDERS.lines() {
-            match line.strip_prefix("sleep ") {
-                Some(s) => player.wait(s.parse().unwrap()),
-                None => {
-                    player.enter(line);
-                    player.finish_work();
-                    if line.contains("pub") {
-                        player.wait(2);
-                    }
-                }
-            }
-        }
-        let d = try_draft(&player).unwrap();
-        println!(
-            "TYPED {} {} {:?}",
-            d.text,
-            player.world().results().count(Count::Lost),
-            d.notes()
-        );
-    }
     let mut player = open_playground("replicas");
     paste(&mut player, LOST_ORDERS);
     let lost = |player: &Player| player.world().results().count(Count::Lost);
     let draft = faithful_draft(&player);
-    println!(
-        "{} {} {:?}",
-        draft.text,
-        lost(&player),
-        ending::differences(player.world(), &playground_world("replicas"))
-    );
     assert_eq!(lost(&player), 2);
     let typed: Vec<&str> = LOST_ORDERS.lines().filter(|it| !it.starts_with("sleep")).collect();
     assert_eq!(commands_of(&draft), typed);
@@ -297,21 +269,6 @@ fn random_use_of_each_playground_becomes_a_talk_that_ends_the_same_or_says_so() 
             for (kind, player) in [("reloaded", &player.reloaded()), ("played", &player)] {
                 let Ok(draft) = try_draft(player) else { continue };
                 let is_playable = matches!(draft.replay, Replay::Ended(_));
-                println!(
-                    "{name} {seed} {kind}: {} {}",
-                    draft.is_faithful(),
-                    draft.text.contains("\nelapsed >= ")
-                        && draft
-                            .text
-                            .lines()
-                            .filter(|l| l.starts_with("elapsed"))
-                            .all(|l| l.len() < 19)
-                );
-                if !draft.is_faithful() {
-                    println!("{:?}", draft.notes());
-                }
-                std::fs::write(format!("/tmp/scratch-talk/{name}-{seed}-{kind}.md"), &draft.text)
-                    .ok();
                 let is_true = !draft.is_faithful()
                     || outcome_digest(present(&draft).world())
                         == outcome_digest(player.playback().last_world());

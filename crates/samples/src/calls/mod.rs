@@ -24,9 +24,9 @@ pub(super) struct Cells<T = &'static str> {
     pub(super) python: T,
     /// For the package `jetstream` of nats.go 1.56.
     pub(super) go: T,
-    /// For the `@nats-io` packages 3.4.
+    /// For the `@nats-io` packages 3.5.
     pub(super) javascript: T,
-    /// For async-nats 0.51.
+    /// For async-nats 0.53.
     pub(super) rust: T,
     /// For natscli 0.5.
     pub(super) cli: T,

@@ -63,7 +63,7 @@ class _Source:
             code = code[:start] + text.encode() + code[end:]
         try:
             parse(code.decode())
-        except (SyntaxError, UnicodeError):
+        except SyntaxError, UnicodeError:
             # One edit was inside another.
             return self.code
         return code.decode()

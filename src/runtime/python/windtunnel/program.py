@@ -62,7 +62,7 @@ class Program:
         try:
             with open(os.path.basename(name), "wb") as file:
                 file.write(data)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             host.note(f"The program cannot have a file with the name {name!r}.")
 
     def _start(self, fragment):

@@ -23,7 +23,7 @@ async def report_outcome(what, awaitable):
     except APIError as e:
         parts = [getattr(e, part, None) for part in ("code", "err_code", "description")]
         report(what, "->", type(e).__name__, *parts)
-    except (TimeoutError, NatsTimeout):
+    except TimeoutError, NatsTimeout:
         report(what, "-> timeout")
         # The server's own clock for it may have begun a little later.
         await asyncio.sleep(0.05)

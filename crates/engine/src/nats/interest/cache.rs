@@ -48,13 +48,12 @@ impl<T> Cache<T> {
     pub(super) fn hash(subject: &str) -> usize {
         const PRIME: u64 = 0x0100_0000_01b3;
         let mut hash = 0xcbf2_9ce4_8422_2325_u64;
-        let mut chunks = subject.as_bytes().chunks_exact(8);
-        for chunk in &mut chunks {
-            let word = chunk.iter().fold(0, |word, &byte| word << 8 | u64::from(byte));
-            hash = (hash ^ word).wrapping_mul(PRIME);
+        let (words, rest) = subject.as_bytes().as_chunks::<8>();
+        for &word in words {
+            hash = (hash ^ u64::from_be_bytes(word)).wrapping_mul(PRIME);
             hash ^= hash >> 32;
         }
-        for &byte in chunks.remainder() {
+        for &byte in rest {
             hash = (hash ^ u64::from(byte)).wrapping_mul(PRIME);
         }
         (hash ^ hash >> 32) as usize

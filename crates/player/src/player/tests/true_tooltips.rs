@@ -270,7 +270,6 @@ impl Sweep {
     }
 
     fn finish(self) {
-        println!("{} tooltips", self.tooltips);
         let failures = self.failures;
         assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
         assert!(self.tooltips > 0);

@@ -258,15 +258,6 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
         let refusal = remarks::refusal(&repeated);
         let is_refused = refusal.is_some();
         let verdict = Verdict::new(runs, &Scoreboard::new(runs), refusal);
-        println!(
-            "DUMP {file}\t{question}\t{}\t{}\t{:?}",
-            verdict.sentence,
-            verdict.details.join(" "),
-            verdict
-                .marks
-                .as_ref()
-                .map(|it| it.each_ref().map(|it| format!("{} {:?}", it.text, it.tone)))
-        );
         let mistake = match check(&verdict.sentence, runs) {
             _ if question.contains(['{', '}']) || question.contains("  ") => "a gap".to_owned(),
             _ if is_refused && verdict.sentence.starts_with("The server rejects") => continue,
@@ -284,13 +275,8 @@ fn check_talks(half: usize) {
     let stride = (4 / windtunnel_testing::sweep_size(4)) as usize;
     let mut mistakes = Vec::new();
     for path in windtunnel_testing::files_in("content/talks", ".md").iter().skip(half).step_by(2) {
-        let started = std::time::Instant::now();
         mistakes
             .extend(check_talk(&format!("talks/{}", path.file_name().unwrap().display()), stride));
-        println!("TIME {path:?} {:?}", started.elapsed());
-    }
-    for it in &mistakes {
-        println!("MISTAKE {it}");
     }
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
 }
