@@ -85,10 +85,12 @@ impl Case {
 fn omissions(shown: &Shown) -> Omissions {
     let command = &shown.command;
     let verb = command.path.last().copied();
-    let consumer = (command.name() == "consumer add").then(|| command.arg(1).to_owned());
+    let consumer =
+        if command.name() == "consumer add" { Some(command.arg(1).to_owned()) } else { None };
     // Code shows how to create what exists already. A line that fails may fail just because of that.
     let creates = verb == Some("add") && !matches!(shown.expectation, Expectation::Fails(_));
-    let created = command.stream().filter(|_| creates).map(|name| (shown.region, name, consumer));
+    let created =
+        if creates { command.stream().map(|name| (shown.region, name, consumer)) } else { None };
     Omissions { created, keeps_limits: verb == Some("edit") || verb == Some("add") && !creates }
 }
 

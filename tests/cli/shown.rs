@@ -150,7 +150,11 @@ impl Site {
                         let code = code.ok_or(format!("{file}:{}: no code", item.line))?;
                         // Code that changes something starts from what the step began with.
                         let is_change = code.text(Language::Cli).contains(" edit ");
-                        let world = before.filter(|_| is_change).unwrap_or(&played.world);
+                        let world = if is_change && let Some(before) = before {
+                            before
+                        } else {
+                            &played.world
+                        };
                         let place = Place { file, kind: "code", world };
                         self.add_code(place, &code, Expectation::Succeeds);
                     }
@@ -346,7 +350,7 @@ impl Site {
         for line in text.lines() {
             is_in_block ^= line.starts_with("```");
             let mut found = Vec::new();
-            if let Some(command) = command_in(line).filter(|_| is_in_block) {
+            if is_in_block && let Some(command) = command_in(line) {
                 found.push(("text", command));
             }
             for part in split_commands(line) {
@@ -363,7 +367,7 @@ impl Site {
                 }
                 // As a control does, this adds `--force`.
                 let confirmed = Template::parse(line).ok().and_then(|it| it.fill(&[]).ok());
-                let line = confirmed.as_deref().filter(|_| kind == "text").unwrap_or(line);
+                let line = if kind == "text" { confirmed.as_deref().unwrap_or(line) } else { line };
                 let has_stream = |world: &&World| {
                     world.streams().iter().any(|it| command.stream().as_deref() == Some(&**it.name))
                 };

@@ -74,8 +74,12 @@ fn rewritten(line: &str, mut rewrite: impl FnMut(&[&str], &Flag, &str) -> Rewrit
             path.push(sub.name);
         }
         let (name, attached) = word.split_once('=').map_or((&**word, None), |(a, b)| (a, Some(b)));
-        let flag = command.flags().find(|flag| name.strip_prefix("--") == Some(flag.name));
-        let Some(flag) = flag.filter(|_| real::has_command(&path)) else {
+        let flag = if real::has_command(&path) {
+            command.flags().find(|flag| name.strip_prefix("--") == Some(flag.name))
+        } else {
+            None
+        };
+        let Some(flag) = flag else {
             written.push(shell::quote(word));
             if word == "--" {
                 written.extend(rest.by_ref().map(|word| shell::quote(word)));

@@ -84,7 +84,7 @@ impl Programs {
                 }
                 _ => {}
             }
-            if let Some(before) = before_command.filter(|_| adds_made_calls) {
+            if adds_made_calls && let Some(before) = before_command {
                 self.add_made_call(&at, world, before);
             }
             before_command = Some(world);
@@ -99,7 +99,9 @@ impl Programs {
         let mut block: Option<(World, Session)> = None;
         for (n, line) in text.lines().enumerate() {
             let at = format!("{file}:{}", n + 1);
-            if let Some((_, path)) = line.rsplit_once("](").filter(|_| line.starts_with("![")) {
+            if line.starts_with("![")
+                && let Some((_, path)) = line.rsplit_once("](")
+            {
                 let path = Path::new(file).with_file_name(path.trim_end_matches(')'));
                 figure = path.to_string_lossy().into_owned();
             } else if line == "```code" {

@@ -31,6 +31,7 @@ use writer::{Outline, TIMINGS, TalkFile};
 const MAX_ACTIONS: usize = 75;
 /// The most omitted actions, and the most differences, that the notes name.
 const MAX_NAMED: usize = 4;
+
 /// A run as a talk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TalkDraft {
@@ -161,7 +162,7 @@ impl Source {
         let omitted = outline.actions.iter().filter(|action| action.command.is_none());
         let mut omitted: Vec<String> = omitted.map(|action| action.title.clone()).collect();
         omitted.dedup();
-        let cut_after = recording.is_cut.then(|| end.now().since(began));
+        let cut_after = if recording.is_cut { Some(end.now().since(began)) } else { None };
         Ok(TalkDraft { text: file.text, steps: file.steps, omitted, cut_after, replay })
     }
 

@@ -87,8 +87,10 @@ fn other_domain<'a>(
     stream: &StreamView<'_>,
 ) -> Option<&'a str> {
     let topology = world.topology();
-    let domain = topology.cluster(stream.cluster)?.domain.as_deref();
-    domain.filter(|_| topology.jetstream_of(region) != stream.jetstream)
+    if topology.jetstream_of(region) == stream.jetstream {
+        return None;
+    }
+    topology.cluster(stream.cluster)?.domain.as_deref()
 }
 
 /// Returns whether working links would carry a request, and its reply.

@@ -39,8 +39,10 @@ impl Answer {
 
     /// Returns the reason, or else what its state means, unless it works.
     pub fn reason(self) -> Option<String> {
-        let meaning = self.state.meaning().filter(|_| self.state > Availability::Stale);
-        self.why.or_else(|| Some(format!("{}.", capitalized(meaning?))))
+        if self.why.is_some() || self.state <= Availability::Stale {
+            return self.why;
+        }
+        Some(format!("{}.", capitalized(self.state.meaning()?)))
     }
 }
 
