@@ -1,5 +1,6 @@
 //! For every talk and every change that its menu offers, the answer's sentence is read back, and its numbers
-//! are counted again from the two runs. Nothing here uses the rows of the scoreboard.
+//! are counted again from the two runs. Nothing here uses the rows of the scoreboard. The answers are
+//! written to [`ANSWERS`], to be read.
 
 use std::collections::BTreeSet;
 
@@ -18,6 +19,8 @@ use crate::what_if::scoreboard::{Scoreboard, Verdict};
 use crate::what_if::settled::SettledRun;
 use crate::what_if::source::RunSource;
 
+/// The folder to which the questions and answers of each talk are written.
+const ANSWERS: &str = "target/what-if-answers";
 /// The words of each kind of loss, with its count.
 const LOSSES: [(&str, Count); 9] = [
     (" lost,", Count::Lost),
@@ -135,7 +138,7 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
             stream().and_then(|it| it.best()).map_or(0, |it| it.stream.store().len()).to_string()
         }
         () if has("interrupted") => time(Some(results.longest(Downtime::FailedPublishes))),
-        () if has("a leader") || has("no leader") => {
+        () if has("leader") => {
             time(Some(results.longest(Downtime::NoLeader)))
         }
         () if has("gives up") => {
@@ -192,7 +195,7 @@ fn states(half: &str, value: &str) -> bool {
     let words = format!(" {} ", half.to_lowercase().replace([',', '.'], " ")).replace("twice", "2");
     let has = |word: &str| words.contains(&format!(" {word} "));
     match value {
-        "0" => has("none") || has("never") || (has("no") && !half.contains("no leader")),
+        "0" => has("none") || has("never") || (has("no") && !half.contains("no working leader")),
         "1" => has("1") || has("once"),
         _ if value.starts_with(|first: char| first.is_ascii_digit()) => {
             has(&value.replace('.', " "))
@@ -246,6 +249,7 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
     let original = settle(&source, &script.world, &script.lost_majorities);
     let targets = page.what_if.menu(&page.player).rows.into_iter().flat_map(|row| row.targets);
     let mut mistakes = Vec::new();
+    let mut answers = Vec::new();
     for choice in targets.flat_map(|target| target.choices).step_by(stride) {
         let question = choice.change.question(&source.run);
         let repeated = Repeat::run_to_end(Arc::clone(&script), Some(&choice.change)).unwrap();
@@ -258,6 +262,7 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
         let refusal = remarks::refusal(&repeated);
         let is_refused = refusal.is_some();
         let verdict = Verdict::new(runs, &Scoreboard::new(runs), refusal);
+        answers.push(format!("{question}\n{}", describe(&verdict)));
         let mistake = match check(&verdict.sentence, runs) {
             _ if question.contains(['{', '}']) || question.contains("  ") => "a gap".to_owned(),
             _ if is_refused && verdict.sentence.starts_with("The server rejects") => continue,
@@ -267,7 +272,20 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
         };
         mistakes.push(format!("{file}: {question} {} ({mistake})", verdict.sentence));
     }
+    let path = windtunnel_testing::in_repository(ANSWERS).join(file).with_extension("txt");
+    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+    std::fs::write(path, answers.concat()).unwrap();
     mistakes
+}
+
+/// Returns the words of an answer, in indented lines.
+fn describe(verdict: &Verdict) -> String {
+    let marks = verdict.marks.iter().flatten().map(|mark| format!("{:?}: {}", mark.tone, mark.text));
+    let moment = verdict.sight.iter().map(|sight| sight.words.clone());
+    let picture = marks.chain(moment).collect::<Vec<_>>().join(" | ");
+    let lines = [&verdict.sentence, &verdict.details.join(" "), &picture];
+    let lines = lines.into_iter().filter(|line| !line.is_empty());
+    lines.flat_map(|line| ["    ", line, "\n"]).collect()
 }
 
 /// Checks one of two halves of the talks, so that both can run at once.
