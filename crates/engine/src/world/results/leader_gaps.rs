@@ -1,10 +1,11 @@
-//! The times in which a stream had no leader on a running server.
+//! The times in which a stream had no leader that could store a message: on a running server, and in touch
+//! with a majority.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{ProcId, Time};
-use crate::world::World;
+use crate::world::{Outage, World};
 
 use super::HistoryPoint;
 use super::messages::StreamKey;
@@ -27,21 +28,42 @@ impl LeaderGaps {
         let is_up = world.is_up(process);
         let led_streams =
             || server.streams().filter(|(_, it)| is_up && it.leading).map(|(name, _)| name);
-        if led_streams().eq(self.led.get(&process).into_iter().flatten()) {
-            return;
-        }
-        let previously_led =
-            Arc::make_mut(&mut self.led).insert(process, led_streams().cloned().collect());
         let jetstream = world.jetstream_of(process);
         let key = |name: &Arc<str>| StreamKey { jetstream, name: Arc::clone(name) };
-        for name in led_streams() {
-            self.end(&key(name), world.now());
-        }
-        for stream in previously_led.iter().flatten().map(key) {
-            if subjects.has(&stream) && !self.is_led(world, &stream) {
-                let gap = Period::begin(stream.name.clone(), HistoryPoint::now(world));
-                self.open.entry(stream).or_insert(Period { jetstream: Some(jetstream), ..gap });
+        if !led_streams().eq(self.led.get(&process).into_iter().flatten()) {
+            let previously_led =
+                Arc::make_mut(&mut self.led).insert(process, led_streams().cloned().collect());
+            for name in led_streams().chain(previously_led.iter().flatten()) {
+                self.read_stream(world, subjects, key(name));
             }
+        } else if !self.open.is_empty() {
+            // A leader can get its majority back before it has stepped down.
+            for stream in led_streams().map(key) {
+                if self.open.contains_key(&stream) {
+                    self.read_stream(world, subjects, stream);
+                }
+            }
+        }
+    }
+
+    /// Checks every leader after a fault, which can take a majority away without an event at the leader.
+    pub(super) fn read_fault(&mut self, world: &World, subjects: &Subjects) {
+        for (server, names) in Arc::clone(&self.led).iter() {
+            let jetstream = world.jetstream_of(*server);
+            for name in names {
+                self.read_stream(world, subjects, StreamKey { jetstream, name: Arc::clone(name) });
+            }
+        }
+    }
+
+    /// Begins or ends the gap of a stream that has, or has had, a leader.
+    fn read_stream(&mut self, world: &World, subjects: &Subjects, stream: StreamKey) {
+        if self.is_led(world, &stream) && !lacks_majority(world, &stream) {
+            self.end(&stream, world.now());
+        } else if subjects.has(&stream) {
+            let gap = Period::begin(stream.name.clone(), HistoryPoint::now(world));
+            let jetstream = Some(stream.jetstream);
+            self.open.entry(stream).or_insert(Period { jetstream, ..gap });
         }
     }
 
@@ -62,4 +84,12 @@ impl LeaderGaps {
     pub(super) fn longest(&self, now: Time) -> Vec<Period> {
         self.ended.with(self.open.values().map(|gap| Period { to: now, ..gap.clone() }))
     }
+}
+
+/// Returns whether too many replicas of a stream are down, or out of its leader's reach.
+fn lacks_majority(world: &World, stream: &StreamKey) -> bool {
+    matches!(
+        world.stream_by_key(stream).and_then(|view| world.stream_outage(&view)),
+        Some(Outage::NoQuorum { .. } | Outage::LinkDown { .. } | Outage::NotConnected { .. })
+    )
 }

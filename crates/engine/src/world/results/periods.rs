@@ -13,7 +13,7 @@ const MAX_PERIODS: usize = 20;
 /// A measure of the time in which something did not work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Downtime {
-    /// A stream had no leader.
+    /// A stream had no leader that could reach a majority.
     NoLeader,
     /// The publishes of an application failed.
     FailedPublishes,
@@ -35,8 +35,8 @@ impl Downtime {
     pub const fn meaning(self) -> &'static str {
         match self {
             Self::NoLeader => {
-                "The longest period during which no running server led a stream. A leader that is cut off \
-                 still counts as the leader until it steps down."
+                "The longest period during which a stream had no working leader. A leader that cannot reach \
+                 a majority of the replicas is not working, even if it has not stepped down yet."
             }
             Self::FailedPublishes => {
                 "The longest time from an app's first failed publish to the next answer. If no answer \

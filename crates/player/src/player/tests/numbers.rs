@@ -63,6 +63,30 @@ fn publishes_count_while_no_stream_has_their_subject() {
 }
 
 #[test]
+fn a_stream_is_without_a_leader_from_the_moment_that_its_leader_is_cut_off() {
+    // The old leader gets its majority back, or the majority elects another.
+    for seconds in [2, 30] {
+        let mut world = world_after(&["stream add S --subjects s --replicas 3 --defaults"]);
+        let leader = world.stream(US, "S").unwrap().leader().unwrap();
+        let leader = world.short_name(leader).to_owned();
+        let others: Vec<&str> = ["n1", "n2", "n3"].into_iter().filter(|it| *it != leader).collect();
+        let cut_at = world.now();
+        type_lines(
+            &mut world,
+            &[&format!("fault partition {leader} {} --silent", others.join(","))],
+        );
+        pass(&mut world, seconds);
+        type_lines(&mut world, &["fault heal all"]);
+        pass(&mut world, 30);
+        let results = world.results();
+        let gap =
+            results.periods(Downtime::NoLeader).iter().find(|gap| &*gap.stream == "S").unwrap();
+        assert_eq!((gap.from.at, gap.is_over), (cut_at, true));
+        assert!((Span::secs(2)..Span::secs(15)).contains(&gap.length()), "{gap:?}");
+    }
+}
+
+#[test]
 fn a_publish_counts_from_its_call_and_only_once() {
     let mut world = world_after(&[
         "fault cut checkout us-east",

@@ -65,7 +65,7 @@ pub(super) fn interruption(run: &SettledRun, _: &RowSubject) -> Option<String> {
     let gap = gaps.find(|gap| {
         gap.stream == outage.stream && gap.from.at <= outage.to && outage.from.at <= gap.to
     })?;
-    Some(format!("{} has no leader at that time, so it cannot store anything.", gap.stream))
+    Some(format!("{} has no working leader at that time, so it cannot store anything.", gap.stream))
 }
 
 /// Explains the longest time until a message was processed, if that message was delivered again.

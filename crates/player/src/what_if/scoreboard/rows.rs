@@ -175,11 +175,11 @@ const CRASHES: Wording = Wording::Times {
     plate: "a worker crashes",
 };
 const NO_LEADER: TimeWording = TimeWording {
-    clause: "a stream has no leader, and so cannot store anything,",
+    clause: "a stream has no working leader, and so cannot store anything,",
     preposition: "for",
     never: "no stream is ever without a leader",
     plate: "without a leader",
-    beginning: "the leader was lost",
+    beginning: "the outage began",
 };
 const INTERRUPTION: TimeWording = TimeWording {
     clause: "publishing is interrupted",
@@ -253,7 +253,9 @@ pub(super) static ROWS: &[Row] = &[
         .because(causes::retry),
     results!(damage, GivenUp).counting(Rank::Loss, "{is} given up"),
     results!(damage, LostUpdates).counting_as(Rank::Loss, "update", "{is} overwritten unseen"),
-    results!(damage, LeftBehind).counting(Rank::Loss, "{is} left behind by the failover"),
+    damage(Count::LeftBehind.label(), messages::left_behind)
+        .counting(Rank::Loss, "{is} left behind by the failover")
+        .because(|run, _| causes::harm(run, Count::LeftBehind)),
     results!(damage, Repeated).counting(Rank::Duplicate, "{is} processed again"),
     results!(damage, Diverged).counting_as(
         Rank::Duplicate,
@@ -303,7 +305,7 @@ pub(super) static ROWS: &[Row] = &[
     .because(causes::interruption),
     flag("Too few running replicas at some point", times::without_majority)
         .told(Rank::Outage, MINORITY)
-        .seen_after(Event { words: "the leader was lost", find: times::longest_leader_loss }),
+        .seen_after(Event { words: "the outage began", find: times::longest_leader_loss }),
     time("Longest time until a message was processed", times::until_done, Rank::Delay, WAIT)
         .because(causes::redelivery),
     time("Longest time to reach max deliver", times::until_given_up, Rank::Delay, GIVING_UP),

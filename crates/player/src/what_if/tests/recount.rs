@@ -138,9 +138,7 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
             stream().and_then(|it| it.best()).map_or(0, |it| it.stream.store().len()).to_string()
         }
         () if has("interrupted") => time(Some(results.longest(Downtime::FailedPublishes))),
-        () if has("leader") => {
-            time(Some(results.longest(Downtime::NoLeader)))
-        }
+        () if has("leader") => time(Some(results.longest(Downtime::NoLeader))),
         () if has("gives up") => {
             let given_up = results.entries(Count::GivenUp);
             time(given_up.map(|it| it.moment.at.since(it.message.published.at)).max())
@@ -280,7 +278,8 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
 
 /// Returns the words of an answer, in indented lines.
 fn describe(verdict: &Verdict) -> String {
-    let marks = verdict.marks.iter().flatten().map(|mark| format!("{:?}: {}", mark.tone, mark.text));
+    let marks =
+        verdict.marks.iter().flatten().map(|mark| format!("{:?}: {}", mark.tone, mark.text));
     let moment = verdict.sight.iter().map(|sight| sight.words.clone());
     let picture = marks.chain(moment).collect::<Vec<_>>().join(" | ");
     let lines = [&verdict.sentence, &verdict.details.join(" "), &picture];

@@ -113,6 +113,9 @@ impl Record {
     pub(in crate::world) fn read_input(&mut self, world: &World, input: &Input) {
         self.faults.read_input(world, input);
         self.read(world);
+        if matches!(input, Input::Fault(_)) {
+            self.leader_gaps.read_fault(world, &self.publishes.subjects);
+        }
     }
 
     /// Reads the events since the last call.
@@ -137,6 +140,7 @@ impl Record {
         }
         if std::mem::take(&mut self.faults_changed) {
             self.faults.update(world, None);
+            self.leader_gaps.read_fault(world, &self.publishes.subjects);
         }
         if self.messages.forget_old() {
             self.placements.forget(&self.messages);
