@@ -94,3 +94,29 @@ test("errors from the cluster are marked as such and get no hint, with both clie
   await simulation.command({ do: "enter", line: `fault crash ${own.split(" ")[0]}` });
   await fails("connect()", /refused|timeout/i);
 });
+
+test("the current client's packages share their errors, and a callback's error has its line", async (t) => {
+  const simulation = new Simulation("empty");
+  t.after(() => simulation.close());
+  const program = await simulation.start("javascript");
+  const shared = await simulation.run(
+    program,
+    `const kv = await new Kvm(nc).create("k");
+    const store = await new Objm(js).create("o");
+    const error = await kv.update("a", "b", 7).catch((error) => error);
+    console.log(error instanceof JetStreamApiError, await store.info("missing"));`,
+  );
+  assert.deepEqual([shared.stdout, shared.error], ["true null\n", null]);
+
+  for (const kind of ["", "async"]) {
+    const { stderr } = await simulation.run(
+      program,
+      `nc.subscribe("a", { max: 1, callback: ${kind} () => {
+        throw new RangeError("no");
+      } });
+      nc.publish("a");
+      await delay(100);`,
+    );
+    assert.match(stderr, /^UnhandledCallbackError: .*RangeError: no\n {4}at line 2 of fragment \d+\n$/);
+  }
+});

@@ -1,4 +1,6 @@
 // The official client libraries, unmodified, under the names by which programs import them.
+// `kv` and `obj` ask for older copies of the other two, whose errors would fail `instanceof`. The `overrides`
+// in package.json give them ours.
 
 import * as jetstream from "@nats-io/jetstream";
 import * as kv from "@nats-io/kv";

@@ -96,7 +96,9 @@ export function isFromClient(error) {
  */
 export function describe(error) {
   if (!(error instanceof Error)) return `Uncaught ${inspect(error)}`;
-  const places = placesOf(error).slice(0, MAX_PLACES);
+  // The client prints this in place of what a callback has thrown.
+  const thrown = error.name === "UnhandledCallbackError" ? error.cause : error;
+  const places = placesOf(thrown).slice(0, MAX_PLACES);
   const lines = places.map(({ fragment, line }) => `    at line ${line} of fragment ${fragment}`);
   return [`${error.name}: ${error.message}`, ...lines].join("\n");
 }
