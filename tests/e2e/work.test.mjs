@@ -87,6 +87,30 @@ test("a later visit starts fresh, and continues the world and the code on reques
   });
 });
 
+test("the first work asks the browser to keep it, and the list says whether it has agreed", async ({
+  page,
+}) => {
+  await page.addInitScript(() => {
+    Object.assign(globalThis, { requests: 0, hasAgreed: false });
+    navigator.storage.persist = async () => void requests++;
+    navigator.storage.persisted = async () => hasAgreed;
+  });
+  const requestCount = () => page.evaluate(() => requests);
+  await open(page, EMPTY);
+  expect(await requestCount(), "a visit alone asks for nothing").toBe(0);
+  await enter(page, "nats kv add mine");
+  await expect.poll(requestCount).toBe(1);
+  await enter(page, "nats kv add other");
+  await more(page, "Saved work");
+  await expect(list(page)).toContainText("Safari deletes it after seven days");
+
+  await page.keyboard.press("Escape");
+  await page.evaluate(() => (hasAgreed = true));
+  await more(page, "Saved work");
+  await expect(list(page)).toContainText("has agreed to keep it");
+  expect(await requestCount()).toBe(1);
+});
+
 test("work in a shared run or a linked playground replaces no other", { tag: "@full" }, async ({ page }) => {
   await open(page, EMPTY);
   await button(page, "Share").click();

@@ -141,6 +141,32 @@ test("the file and the HTML from Publish give a page with a tick", { tag: "@main
   await expect(page.getByText("✓ Lesson completed")).toBeVisible();
 });
 
+test("the iframe from Publish plays a lesson or a figure in a page without scripts", async ({
+  page,
+  serve,
+}) => {
+  const pages = { "/favicon.ico": "" };
+  const { origin } = await serve({ prefix: "/none/", pages, hostname: "localhost" });
+  await visit(page, "?write");
+  await page.getByRole("tab", { name: "Publish" }).click();
+  const iframe = page.getByRole("textbox", { name: "The iframe" });
+  pages["/lesson"] = coursePage(await iframe.inputValue());
+  await page.getByLabel("Start from").selectOption({ label: "A new figure" });
+  await button(page, "New draft").click();
+  await expect(iframe).toHaveValue(/^<iframe [^<>]*figure=1[^<>]*><\/iframe>$/);
+  await expect(button(preview(page), "Publish an order")).toBeVisible();
+  pages["/figure"] = coursePage(await iframe.inputValue());
+
+  await page.goto(`${origin}/lesson`);
+  const lesson = await frameOf(page);
+  await start(lesson);
+  await expect(heading(lesson, "Store an order")).toBeVisible();
+
+  await page.goto(`${origin}/figure`);
+  await button(preview(page), "Publish an order").click();
+  await expect(preview(page).getByRole("img")).toContainText("order 1");
+});
+
 const HOSTILE = `---
 title: <img src=x onerror=alert(1)>
 summary: One step.
