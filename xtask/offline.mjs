@@ -5,7 +5,6 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 const WORKER = "service-worker.js";
@@ -49,7 +48,7 @@ function entry(url) {
 
 const licence = readFileSync(createRequire(import.meta.url).resolve("workbox-core/LICENSE"), "utf8");
 await build({
-  entryPoints: [fileURLToPath(new URL(`../src/js/${WORKER}`, import.meta.url))],
+  entryPoints: [join(import.meta.dirname, `../src/js/${WORKER}`)],
   outfile: join(folder, WORKER),
   bundle: true,
   minify: true,

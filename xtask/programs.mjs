@@ -5,11 +5,10 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { pythonFiles } from "./python-runtime.mjs";
 
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const ROOT = join(import.meta.dirname, "..");
 const RUNTIME = join(ROOT, "src/runtime");
 const CACHE = join(ROOT, "target/programs");
 /** The files and folders from which the folder is made. */

@@ -4,9 +4,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
-const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+const pathOf = (relative) => join(import.meta.dirname, relative);
 const PYODIDE = pathOf("../node_modules/pyodide");
 const RUNTIME = pathOf("../src/runtime/python");
 const REQUIREMENTS = join(RUNTIME, "requirements.txt");

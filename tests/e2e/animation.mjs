@@ -3,14 +3,13 @@
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { crc32 } from "node:zlib";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { startHost } from "./support/host.mjs";
 import { button } from "./support/page.mjs";
 import { PATIENCE, started } from "./support/wait.mjs";
 
-const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
+const FOLDER = process.argv[2] ?? join(import.meta.dirname, "../../docs");
 /** The space above and beside the figure, in pixels. */
 const MARGIN = 12;
 /** How much time passes on the page from frame to frame, and how long a frame is shown. */

@@ -2,7 +2,7 @@
 // it was used as the comments below say. They cannot be made again with a later build.
 
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { atStep, folderWith, learn } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, cells, enter, more, open, output, rest, visit } from "./support/page.mjs";
@@ -10,7 +10,7 @@ import { code } from "./support/program.mjs";
 import { begin, leave, PLATFORM_FILES, pack } from "./support/scorm.mjs";
 import { started } from "./support/wait.mjs";
 
-const path = (name) => fileURLToPath(new URL(`../compatibility/stored-2.1/${name}`, import.meta.url));
+const path = (name) => join(import.meta.dirname, `../compatibility/stored-2.1/${name}`);
 const fixture = (name) => JSON.parse(readFileSync(path(name), "utf8"));
 const stage = (page) => page.locator(".stage__svg").first();
 const savedWork = (page) => page.getByRole("dialog", { name: "Saved work" }).getByRole("listitem");

@@ -3,7 +3,6 @@
 
 import { readdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { coursePage, example, folderWith, frameOf } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { DIST } from "./support/host.mjs";
@@ -11,7 +10,7 @@ import { button, rest, visit } from "./support/page.mjs";
 import { downloadInto } from "./support/scorm.mjs";
 import { drawn, started } from "./support/wait.mjs";
 
-const REVEAL = fileURLToPath(new URL("../../node_modules/reveal.js", import.meta.url));
+const REVEAL = join(import.meta.dirname, "../../node_modules/reveal.js");
 
 test.use({ viewport: { width: 1280, height: 720 } });
 

@@ -51,8 +51,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   page,
   serve,
 }) => {
-  let release;
-  const released = new Promise((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers();
   const site = await serve({ halfway: () => released });
   const html = `<script src="${site.url}embed.js"></script>
     <body style="width: 640px; background: #fbf7ee; --windtunnel-accent: #2f5d3a; font: 17px 'A Web Font', serif">

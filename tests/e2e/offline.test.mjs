@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { hideServiceWorkers } from "./support/browser.mjs";
 import { folderWith } from "./support/course.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
@@ -90,7 +89,7 @@ async function laterBuild() {
   await cp(DIST, folder, { recursive: true });
   for (const file of [LESSON, UNUSED, "new.html"]) writeFileSync(join(folder, file), "later");
   appendFileSync(join(folder, "programs/sandbox.js"), "\n// later");
-  const script = fileURLToPath(new URL("../../xtask/offline.mjs", import.meta.url));
+  const script = join(import.meta.dirname, "../../xtask/offline.mjs");
   execFileSync(process.execPath, [script, folder]);
   return folder;
 }

@@ -4,14 +4,13 @@
 
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { hideServiceWorkers, launch, SURROUNDINGS } from "./support/browser.mjs";
 import { coursePage, example, frameOf } from "./support/course.mjs";
 import { startHost } from "./support/host.mjs";
 import { button, cells, fault, inspector, openMenu, rest, visit } from "./support/page.mjs";
 import { drawn, PATIENCE } from "./support/wait.mjs";
 
-const FOLDER = process.argv[2] ?? fileURLToPath(new URL("../../docs", import.meta.url));
+const FOLDER = process.argv[2] ?? join(import.meta.dirname, "../../docs");
 /** The guides should load quickly. */
 const MOST_BYTES = 200_000;
 /** The address that the pictures show, in place of a port that changes with every run. */

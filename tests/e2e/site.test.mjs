@@ -60,8 +60,7 @@ for (const { address, effect } of ADDRESSES.filter(({ effect }) => effect)) {
 test("the start page stays in its place, and gets the learner's progress", async ({ page }) => {
   const progress = JSON.stringify({ lessons: { "put-get-revision.md": "done" } });
   await page.addInitScript((text) => localStorage.setItem("windtunnel.v2.progress", text), progress);
-  let release;
-  const released = new Promise((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers();
   await page.route("**/*.wasm", (route) => released.then(() => route.continue()));
   await page.goto("./", { waitUntil: "domcontentloaded" });
   await page.waitForFunction(() => document.styleSheets.length > 0);

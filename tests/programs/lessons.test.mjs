@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { Simulation } from "./support/simulation.mjs";
 
-const FOLDER = fileURLToPath(new URL("../../content/lessons/", import.meta.url));
+const FOLDER = join(import.meta.dirname, "../../content/lessons");
 
 const UPDATE = ['put("sold", str(sold).encode())', 'update("sold", str(sold).encode(), last=entry.revision)'];
 const withId = (code, id) => code.replace('b"20")', `b"20", headers={"Nats-Msg-Id": ${id}})`);
@@ -51,11 +51,11 @@ async function judge(simulation, code) {
 }
 
 for (const file of readdirSync(FOLDER)) {
-  const text = readFileSync(FOLDER + file, "utf8");
+  const text = readFileSync(join(FOLDER, file), "utf8");
   const [, start, solution] = /^--- start\n(.*?)^--- solution\n(.*?)^```/ms.exec(text) ?? [];
   if (!solution && !EXPECTED[file]) continue;
   test(`only a repaired program passes ${file}`, async (t) => {
-    const simulation = new Simulation(FOLDER + file);
+    const simulation = new Simulation(join(FOLDER, file));
     t.after(() => simulation.close());
     // A step may run commands before its exercise.
     while ((await simulation.command({ do: "tick", count: 100 })).playing);

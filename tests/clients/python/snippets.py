@@ -305,7 +305,7 @@ TRANSIENT = (
     nats.errors.NoRespondersError,
     nats.js.errors.NoStreamResponseError,
     nats.js.errors.ServiceUnavailableError,
-    asyncio.TimeoutError,
+    TimeoutError,
     AssertionError,
     ApiError,
 )

@@ -5,11 +5,10 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { extname, join, normalize } from "node:path";
-import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 
 /** The built page: `dist/`, or what $DIST names. */
-export const DIST = process.env.DIST ?? fileURLToPath(new URL("../../../dist/", import.meta.url));
+export const DIST = process.env.DIST ?? join(import.meta.dirname, "../../../dist");
 
 const TYPES = {
   ".css": "text/css; charset=utf-8",

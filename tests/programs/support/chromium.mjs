@@ -1,13 +1,13 @@
 // Runs the runtimes of src/runtime in their real sandbox, in Chromium. That needs no build of the page.
 
 import { execFileSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { folderWith } from "../../e2e/support/course.mjs";
 import { startHost } from "../../e2e/support/host.mjs";
 import { PAGE, readWithPage } from "../../e2e/support/sandbox.mjs";
 import { PATIENCE } from "../../e2e/support/wait.mjs";
 
-const BUILD = fileURLToPath(new URL("../../../xtask/programs.mjs", import.meta.url));
+const BUILD = join(import.meta.dirname, "../../../xtask/programs.mjs");
 
 /** Opens a page. Resolves to its `startWorker(language)`, which is like that of worker.mjs, and `close()`. */
 export async function openSandbox(browser) {

@@ -1,9 +1,9 @@
 // Runs the runtimes of src/runtime under Node, for tests without a browser.
 
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 
-const CACHE = fileURLToPath(new URL("../../../target/programs", import.meta.url));
+const CACHE = join(import.meta.dirname, "../../../target/programs");
 
 /** Returns the files of a language's runtime, as the page passes them in. */
 async function filesOf(language) {
