@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_model::{CauseStep, Fact, Row, Section, StripCell, StripState, Tone};
+use windtunnel_model::{CauseStep, Fact, MarkState, Row, Section, StripCell, StripState, Tone};
 use windtunnel_query::Entity;
 
 use super::entries::{cell_button, entries};
@@ -92,10 +92,10 @@ fn draw_row(player: PlayerHandle, row: Row) -> impl IntoView {
 fn draw_strip(player: PlayerHandle, cells: Vec<StripCell>, note: String) -> impl IntoView {
     let cells = cells.into_iter().map(|cell| {
         let (class, state) = match cell.state {
-            StripState::Done => ("strip__cell done", "done"),
-            StripState::Out => ("strip__cell out", "ack pending"),
-            StripState::Again => ("strip__cell again", "due for redelivery"),
-            StripState::Next => ("strip__cell", "not delivered yet"),
+            StripState::Done => ("strip__cell done", "acknowledged, or in need of no ack"),
+            StripState::Out => ("strip__cell out", MarkState::AckPending.style().words),
+            StripState::Again => ("strip__cell again", MarkState::Redelivery.style().words),
+            StripState::Next => ("strip__cell", MarkState::Undelivered.style().words),
             StripState::Other => ("strip__cell other", "not for this consumer"),
             StripState::Never => ("strip__cell again other", "reached max deliver, or missed"),
         };

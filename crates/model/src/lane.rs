@@ -3,9 +3,10 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
+use windtunnel_diagnosis::cause::state;
 use windtunnel_engine::world::MessageStatus;
 use windtunnel_engine::world::results::Count;
-use windtunnel_text::grouped;
+use windtunnel_text::{grouped, list};
 
 use super::{Label, Rect};
 use crate::Tone;
@@ -42,6 +43,23 @@ pub struct LaneMark {
     pub label: Option<Label>,
     /// True if it is a sign without a plate, as below a token.
     pub is_token: bool,
+}
+
+impl LaneMark {
+    /// Returns each state of a range with its count: "2 awaiting an ack and 5 waiting". None if `state` is
+    /// true of all its messages.
+    pub fn counted_states(&self) -> Option<String> {
+        let count = self.count?;
+        let length = (self.seqs.end() - self.seqs.start()).saturating_add(1);
+        if count == MarkCount::Exact(length) {
+            return None;
+        }
+        let mut counts = vec![format!("{count} {}", self.state.style().words)];
+        for (state, count) in &self.others {
+            counts.push(format!("{} {}", grouped(*count), state.style().words));
+        }
+        Some(list(&counts))
+    }
 }
 
 /// A number of messages in a range.
@@ -132,17 +150,17 @@ impl MarkState {
     pub const fn style(self) -> MarkStyle {
         use MarkLook::{Empty, Filled, Outlined, Skipped};
         let (words, short, sign, tone, look) = match self {
-            Self::Undelivered => ("not yet delivered", "unread", "", Tone::Muted, Empty),
-            Self::AckPending => ("awaiting an ack", "no ack", "…", Tone::Text, Outlined),
-            Self::Redelivery => ("to redeliver", "again", "↻", Tone::Deliver, Outlined),
-            Self::Done => ("done", "done", "✓", Tone::Ack, Filled),
-            Self::Delivered => ("delivered", "sent", "✓", Tone::Ack, Filled),
-            Self::Terminated => ("terminated", "term", "×", Tone::Deliver, Filled),
-            Self::FilteredOut => ("filtered out", "filtered", "–", Tone::Faint, Skipped),
-            Self::BeforeStart => ("before the start", "earlier", "·", Tone::Faint, Skipped),
-            Self::Passed => ("passed", "passed", "›", Tone::Muted, Skipped),
+            Self::Undelivered => (state::WAITING, state::WAITING, "", Tone::Muted, Empty),
+            Self::AckPending => (state::ACK_PENDING, "no ack", "…", Tone::Text, Outlined),
+            Self::Redelivery => (state::REDELIVERY, "again", "↻", Tone::Deliver, Outlined),
+            Self::Done => (state::ACKNOWLEDGED, "acked", "✓", Tone::Ack, Filled),
+            Self::Delivered => (state::DELIVERED, "sent", "✓", Tone::Ack, Filled),
+            Self::Terminated => (state::TERMINATED, "term", "×", Tone::Deliver, Filled),
+            Self::FilteredOut => (state::FILTERED_OUT, "filtered", "–", Tone::Faint, Skipped),
+            Self::BeforeStart => (state::BEFORE_START, "earlier", "·", Tone::Faint, Skipped),
+            Self::Passed => (state::PASSED, state::PASSED, "›", Tone::Muted, Skipped),
             Self::GivenUp => (Count::GivenUp.state(), "max deliver", "!", Tone::Fault, Filled),
-            Self::Missed => ("missed", "missed", "!", Tone::Fault, Filled),
+            Self::Missed => (state::MISSED, state::MISSED, "!", Tone::Fault, Filled),
             Self::RemovedUnacked => ("removed before ack", "unacked", "!", Tone::Deliver, Filled),
             Self::DoneTwice => (Count::DoneTwice.state(), "twice", "2×", Tone::Fault, Filled),
             Self::Repeated => (Count::Repeated.state(), "repeated", "2×", Tone::Fault, Filled),

@@ -2,6 +2,7 @@
 //! what is visible.
 
 use strum::VariantArray;
+use windtunnel_diagnosis::cause::state;
 use windtunnel_engine::kernel::ProcState;
 
 use super::{
@@ -95,7 +96,7 @@ impl Sign {
             Self::MetaLeader => ("meta leader", "decides which servers hold a stream"),
             Self::Gateway => ("gateway", "joins clusters into one JetStream"),
             Self::LeafLink => ("leaf link", "each side keeps its own JetStream"),
-            Self::CutOff => ("cut off", "this server cannot reach a majority"),
+            Self::CutOff => (state::CUT_OFF, "this server cannot reach a majority"),
             Self::Dead => (ProcState::Down.name(), ""),
             Self::Paused => (ProcState::Paused.name(), ""),
             Self::ElectionTimer => {
@@ -104,29 +105,29 @@ impl Sign {
             Self::Current => ("current value", "the latest revision of a key"),
             Self::Solid => ("solid message", "the selected message, or the message in the caption"),
             Self::Next => ("next", "the consumer delivers this message next"),
-            Self::AckPending => ("ack pending", "the bar shows the remaining ack wait"),
-            Self::AckRing => ("ack pending", "the ring shows the remaining ack wait"),
+            Self::AckPending => (state::ACK_PENDING, "the bar shows the remaining ack wait"),
+            Self::AckRing => (state::ACK_PENDING, "the ring shows the remaining ack wait"),
             Self::AwaitedAck => {
                 ("no ack yet", "the ring shows the time until the publish times out")
             }
             Self::MessageId => ("message ID", "the ring shows the rest of the duplicate window"),
             Self::ZoomedOut => ("strokes and bars", "their length counts the messages"),
-            Self::Waiting => ("waiting", "the consumer has yet to deliver this message"),
-            Self::Missed => ("missed", "removed before the consumer delivered it"),
+            Self::Waiting => (state::WAITING, "the consumer has yet to deliver this message"),
+            Self::Missed => (state::MISSED, "removed before the consumer delivered it"),
             Self::Cut => ("cut link", ""),
             Self::Feed => ("mirror or source", "copies messages to another stream"),
             Self::Damaged => ("damaged", "a server cannot read this message from its disk"),
             Self::Retained => ("kept", "already removed from its origin"),
             Self::Appended => ("in a log", "not in the stream yet"),
             Self::Missing => ("missing", "another server has this message"),
-            Self::Unflushed => ("not yet on disk", "stored since the last flush to disk"),
+            Self::Unflushed => (state::UNFLUSHED, "stored since the last flush to disk"),
             Self::Unreachable => ("unreachable", "on a server that is down"),
             Self::LostMessage => {
                 ("gone", "lost, or removed before it was read, processed or copied")
             }
             Self::HarmedMessage => ("harmed", "the label shows what went wrong"),
             Self::Differs => {
-                ("diverged", "two replicas, or origin and promoted mirror, differ here")
+                (state::DIVERGED, "two replicas, or origin and promoted mirror, differ here")
             }
             Self::Removed => ("removed", ""),
             Self::Old => {
@@ -148,8 +149,8 @@ impl Sign {
         let mut servers = stage.servers.iter();
         let lanes =
             || stage.stream_rows.iter().flat_map(|row| &row.consumers).flat_map(|it| &it.lane);
-        let has_token_mark = |state: MarkState| {
-            lanes().flat_map(|lane| &lane.marks).any(|mark| mark.is_token && mark.state == state)
+        let has_token_mark = |wanted: MarkState| {
+            lanes().flat_map(|lane| &lane.marks).any(|mark| mark.is_token && mark.state == wanted)
         };
         let mut timers = stage.stream_rows.iter().flat_map(|row| &row.timers);
         match self {

@@ -10,6 +10,7 @@ pub mod publish;
 pub mod refusal;
 pub mod removal;
 pub mod sourcing;
+pub mod state;
 pub(crate) mod status;
 pub mod stream;
 pub mod subscription;

@@ -75,9 +75,9 @@ pub(crate) fn describe_start(config: &ConsumerConfig, seq: u64) -> String {
         policy @ (DeliverPolicy::New | DeliverPolicy::Last | DeliverPolicy::LastPerSubject) => {
             format!("the consumer was created with `deliver_policy: {}`", api_name(policy))
         }
-        _ => return "Before the start position.".to_owned(),
+        _ => return "Before the start.".to_owned(),
     };
-    format!("Before the start position: {why}.")
+    format!("Before the start: {why}.")
 }
 
 fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -> String {
@@ -156,7 +156,7 @@ pub(crate) fn describe_already_gone(
 ) -> Option<String> {
     let removal = removal_clause(past, message.removal?);
     Some(format!(
-        "Before the start position: it was already gone when the {beginning}. It {removal}."
+        "Before the start: it was already gone when the {beginning}. It {removal}."
     ))
 }
 

@@ -48,25 +48,6 @@ pub struct Tally {
     pub is_ordinary: bool,
 }
 
-/// Returns a short label for a status, to follow a number: "filtered out".
-pub(crate) const fn label(status: MessageStatus, was_redelivered: bool) -> &'static str {
-    match status {
-        MessageStatus::FilteredOut => "filtered out",
-        MessageStatus::BeforeStart => "before the start position",
-        MessageStatus::Waiting(_) => "waiting",
-        MessageStatus::AckPending { .. } => "awaiting an ack",
-        MessageStatus::GivenUp => "reached max deliver",
-        MessageStatus::Acknowledged(Acknowledgement { is_term: true, .. }) => "terminated",
-        MessageStatus::Acknowledged(_) if was_redelivered => "acknowledged after a redelivery",
-        MessageStatus::Acknowledged(_) => "acknowledged",
-        MessageStatus::Delivered => "delivered",
-        MessageStatus::Done => "no longer pending",
-        MessageStatus::Copied(_) => "copied",
-        MessageStatus::Duplicate => "dropped as a duplicate",
-        MessageStatus::Missed(_) => "missed permanently",
-    }
-}
-
 impl ReaderStatus {
     /// Returns the recorded sentences about why the message was not there for a call that has got nothing.
     /// An ordinary ack needs none.

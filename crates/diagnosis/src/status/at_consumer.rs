@@ -13,7 +13,7 @@ use windtunnel_text::times;
 use crate::cause::status::{
     describe_filtered_out, describe_final, describe_max_deliver, describe_start,
 };
-use crate::cause::{hold, refusal};
+use crate::cause::{hold, refusal, state};
 use crate::explanation::{Tense, rounded_span};
 
 /// The time that a program may take to subscribe to a consumer that it has created.
@@ -201,11 +201,7 @@ impl AtConsumer<'_> {
                 None => "It is due for redelivery.".to_owned(),
             };
         }
-        let timer = if has_nak { "nak delay" } else { "ack wait" };
-        match wait.deadline {
-            Some(end) => format!("Its {timer} ends in {}.", rounded_span(end.since(now))),
-            None => format!("Its {timer} never ends."),
-        }
+        state::describe_wait(has_nak, wait.deadline.map(|end| end.since(now)))
     }
 
     /// Returns the sentence about the other applications that received its last delivery.

@@ -34,10 +34,10 @@ impl AtCopy<'_> {
                     describe_already_gone(world.past(), message, &beginning).unwrap_or_default()
                 }
                 _ if message.id.seq < source.opt_start_seq => format!(
-                    "Before the start position: the {reader} starts at sequence {}.",
+                    "Before the start: the {reader} starts at sequence {}.",
                     source.opt_start_seq
                 ),
-                _ => "Before the start position.".to_owned(),
+                _ => "Before the start.".to_owned(),
             },
             MessageStatus::Missed(_) if self.has_lost_copy() => {
                 format!("Missed permanently: the {reader} lost its copy in a fault.")

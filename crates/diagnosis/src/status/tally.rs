@@ -8,7 +8,8 @@ use windtunnel_engine::world::{MessageRef, MessageStatus, StreamReader, StreamVi
 
 use super::at_consumer::is_wanted_too_late;
 use super::reader::status;
-use crate::cause::tally::{Tally, label};
+use crate::cause::state::label;
+use crate::cause::tally::Tally;
 
 /// The highest [`rank`] of a message that was filtered out or handled normally.
 const MAX_ORDINARY_RANK: u8 = 2;

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use windtunnel_diagnosis::cause::state::UNFLUSHED;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_engine::world::bucket::SubjectKind;
@@ -147,7 +148,7 @@ fn state(kind: CellKind, extent: Extent) -> String {
     let (subject, is) = subject(extent);
     let state = match kind {
         CellKind::Live | CellKind::Current | CellKind::Old | CellKind::Tombstone => "stored",
-        CellKind::Unflushed => "not yet on disk",
+        CellKind::Unflushed => UNFLUSHED,
         CellKind::Retained => "kept here, but already removed from its origin",
         CellKind::Gap => "not stored here",
         CellKind::Appended => "in a log, but not stored here yet",

@@ -1,17 +1,16 @@
 //! The title and the sentences for each part of a picture. They name only apps and servers that are drawn.
 
 use windtunnel_diagnosis::Tense;
-use windtunnel_diagnosis::cause::hold;
+use windtunnel_diagnosis::cause::{hold, state};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::{Holder, MessageStatus};
 use windtunnel_model::{
-    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, MarkCount, Packet,
+    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, Packet,
     ServerHex, Sign, Stage, StreamRole, StreamRow,
 };
 use windtunnel_query::Entity;
-use windtunnel_query::format::time_left;
-use windtunnel_text::{capitalized, grouped, list, times};
+use windtunnel_text::{capitalized, times};
 
 use super::message_words::{self, describe_bar, describe_cell, meaning, messages};
 use super::spots::{Part, Spot};
@@ -103,15 +102,10 @@ impl Explainer<'_> {
     fn mark(self, consumer: &ConsumerMark, mark: &LaneMark) -> Vec<String> {
         let words = mark.state.style().words;
         if mark.seqs.start() != mark.seqs.end() {
-            let all = MarkCount::Exact((mark.seqs.end() - mark.seqs.start()).saturating_add(1));
-            let Some(count) = mark.count.filter(|it| *it != all) else {
-                return vec![format!("All of them: {words}.")];
-            };
-            let mut counts = vec![format!("{count} {words}")];
-            for (state, count) in &mark.others {
-                counts.push(format!("{} {}", grouped(*count), state.style().words));
-            }
-            return vec![format!("Among them: {}.", list(&counts))];
+            return vec![match mark.counted_states() {
+                Some(counts) => format!("Among them: {counts}."),
+                None => format!("All of them: {words}."),
+            }];
         }
         let mut sentences = vec![sentence(words)];
         let name = |app| drawn_name(self.stage, app);
@@ -136,9 +130,7 @@ impl Explainer<'_> {
                     && !wait.queued
                     && consumer.has_leader
                 {
-                    let timer = if has_nak { "nak delay" } else { "ack wait" };
-                    let left = time_left(end.since(self.now));
-                    sentences.push(format!("Its {timer} ends in {left}."));
+                    sentences.push(state::describe_wait(has_nak, Some(end.since(self.now))));
                 }
             }
             Some(MessageStatus::Acknowledged(ack)) if let Some(app) = ack.by.and_then(name) => {
@@ -206,7 +198,7 @@ fn server(server: &ServerHex) -> Vec<String> {
 fn consumer(consumer: &ConsumerMark) -> Vec<String> {
     let mut sentences = vec!["It keeps track of the messages that it has delivered.".to_owned()];
     if !consumer.has_leader {
-        sentences.push("It has no leader.".to_owned());
+        sentences.push(format!("It has {}.", state::NO_LEADER));
     }
     sentences.extend(consumer.hold.map(|it| format!("It {}.", hold::reason(it, Tense::Present))));
     sentences

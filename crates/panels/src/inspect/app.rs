@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_captions::{describe_call, kv, object};
 use windtunnel_engine::client::app_config::{AppSetting, Job, KvApp, KvAppData};
 use windtunnel_engine::client::{
@@ -45,7 +46,7 @@ pub(super) fn inspect(names: Names<'_>, process: ProcId) -> Option<Inspection> {
     let program = world.program(process);
     let is_off = client.and_then(Client::activity) == Some(Activity::Off);
     let mut badges = vec![match (state, is_off) {
-        (Some(ProcState::Up), true) => badge("switched off", Tone::Muted),
+        (Some(ProcState::Up), true) => badge(SWITCHED_OFF, Tone::Muted),
         _ => state_badge(state),
     }];
     badges.push(match server {

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_console::LineBuilder;
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::nats::api::{ConsumerInfo, SequenceInfo};
@@ -79,7 +80,7 @@ fn badges(view: &ConsumerView<'_>, info: &ConsumerInfo) -> Vec<Badge> {
         badges.push(badge("paused", Tone::Deliver));
     }
     if view.leader().is_none() {
-        badges.push(badge("no leader", Tone::Fault));
+        badges.push(badge(NO_LEADER, Tone::Fault));
     }
     if config.is_push() && !info.push_bound {
         badges.push(badge("no subscriber", Tone::Muted));

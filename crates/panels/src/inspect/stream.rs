@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
+use windtunnel_diagnosis::cause::state::{DIVERGED, NO_LEADER};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::{Retention, StreamConfig};
 use windtunnel_engine::world::bucket::BucketKind;
@@ -97,7 +98,7 @@ fn badges(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Ba
     let mut badges = vec![badge(kind, stream_tone(config)), badge(detail, Tone::Muted)];
     badges.push(badge(one_line(&json!(config.storage)), Tone::Muted));
     if view.leader().is_none() {
-        badges.push(badge("no leader", Tone::Fault));
+        badges.push(badge(NO_LEADER, Tone::Fault));
     }
     let lags = replica_lags(names, view);
     if lags.contains(&None) {
@@ -204,7 +205,7 @@ fn copies(names: Names<'_>, view: &StreamView<'_>) -> Section {
                 .to_owned(),
                 grouped(last),
                 match (stream_content::damaged(replica.stream), lag) {
-                    (_, None) => "diverged".to_owned(),
+                    (_, None) => DIVERGED.to_owned(),
                     // Not "up to date": every replica of a mirror can lack what the mirror has missed.
                     (0, Some(0)) => "current".to_owned(),
                     (0, Some(n)) => format!("{} behind", grouped(n)),

@@ -151,7 +151,7 @@ fn a_consumer_is_seen_on_its_stream_row_and_in_its_inspection() {
     let states: Vec<MarkState> =
         mark.lane.as_ref().unwrap().marks.iter().map(|it| it.state).collect();
     assert_eq!(states, [MarkState::Done, MarkState::AckPending, MarkState::Undelivered]);
-    let spoken = "message 1: done; message 2: awaiting an ack; message 3: not yet delivered; message 3 is next";
+    let spoken = "message 1: acknowledged; message 2: awaiting an ack; message 3: waiting; message 3 is next";
     assert!(mark.a11y.ends_with(spoken), "{}", mark.a11y);
     let timers = countdowns(world.now(), &stage, true);
     let [wait] = timers.as_slice() else { panic!("{timers:?}") };

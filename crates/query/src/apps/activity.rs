@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::client::app_config::{Job, KvAppData, Publisher, Source};
 use windtunnel_engine::client::{Activity, App, Behaviour, Call, Client, Task};
 use windtunnel_engine::kernel::Time;
@@ -80,7 +81,7 @@ pub fn describe(client: &Client) -> Option<String> {
     let program = client.app()?;
     Some(match client.activity()? {
         Activity::Off if !is_off(client) => "publishes by hand".to_owned(),
-        Activity::Off => "switched off".to_owned(),
+        Activity::Off => SWITCHED_OFF.to_owned(),
         Activity::Preparing { why } => why.to_string(),
         Activity::Kv(status) => describe_kv_status(&status),
         Activity::Idle => describe_idle(program.behaviour()),

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::jetstream::sourcing::{
     Phase, SourcingKind, origin, parse_source_header, source_id,
 };
@@ -64,7 +65,7 @@ impl FeedState {
             Self::Stalled | Self::Unreachable => "no contact",
             Self::Superseded => "old origin",
             Self::Orphaned => "no origin",
-            Self::Leaderless => "no leader",
+            Self::Leaderless => NO_LEADER,
         }
     }
 

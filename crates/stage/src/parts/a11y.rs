@@ -1,5 +1,6 @@
 //! The stage in words, for screen readers: its parts and their state.
 
+use windtunnel_diagnosis::cause::state::{NO_LEADER, SWITCHED_OFF};
 use windtunnel_engine::kernel::{LinkSpec, ProcState};
 use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::{ConsumerView, StreamView};
@@ -39,7 +40,7 @@ pub(super) fn summary(names: Names<'_>, consumers: &[ConsumerView<'_>], stage: &
         faults.push(format!("{} is {}", names.name(server.process), server.state.name()));
     }
     for row in stage.stream_rows.iter().filter(|row| row.leader.is_none()) {
-        faults.push(format!("{} has no leader", row.stream_name()));
+        faults.push(format!("{} has {NO_LEADER}", row.stream_name()));
     }
     faults.extend(stage.links.iter().filter(|l| l.state != LinkState::Ok).map(|l| l.a11y.clone()));
     faults.extend(stage.feeds.iter().filter(|f| f.state.is_bad()).map(|f| f.a11y.clone()));
@@ -61,7 +62,7 @@ fn stream_extent(row: &StreamRow) -> String {
 fn app_in_short(names: Names<'_>, app: &AppPill) -> String {
     let name = names.name(app.process);
     match app.state {
-        ProcState::Up if app.is_off => format!("{name} (switched off)"),
+        ProcState::Up if app.is_off => format!("{name} ({SWITCHED_OFF})"),
         ProcState::Up => name,
         state => format!("{name} ({})", state.name()),
     }
@@ -95,7 +96,7 @@ pub(super) fn stream(names: Names<'_>, stream: &StreamView<'_>, stream_row: &Str
     }
     match stream_row.leader {
         Some(leader) => text.push_str(&format!(", leader {}", names.name(leader))),
-        None => text.push_str(", no leader"),
+        None => text.push_str(&format!(", {NO_LEADER}")),
     }
     if let Some(diverged) = super::stream_health::diverged(names, stream).first() {
         text.push_str(&format!(", {diverged}"));
@@ -130,7 +131,7 @@ pub(super) fn consumer(
     }
     parts.push(match consumer.leader() {
         Some(leader) => format!("leader {}", names.name(leader)),
-        None => "no leader".to_owned(),
+        None => NO_LEADER.to_owned(),
     });
     parts.join(", ")
 }

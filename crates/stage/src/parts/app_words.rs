@@ -1,5 +1,6 @@
 //! What the card of an app says about it: its icon, and its activity in a few words.
 
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::client::kv::{KvError, KvResult, OpKind};
 use windtunnel_engine::client::object::{self, ObjectResult};
@@ -280,7 +281,7 @@ pub(super) fn brief_states(world: &World, app: ProcId) -> Vec<String> {
     match world.client(app).and_then(Client::activity) {
         Some(Activity::Idle) => vec!["idle".to_owned()],
         Some(Activity::Preparing { .. }) => vec!["not ready".to_owned(), "waiting".to_owned()],
-        Some(Activity::Off) => vec!["switched off".to_owned(), "off".to_owned()],
+        Some(Activity::Off) => vec![SWITCHED_OFF.to_owned(), "off".to_owned()],
         _ => {
             let held = held_by_hand(world, app);
             held_words(&held).map_or_else(Vec::new, |it| vec![it, format!("{} held", held.len())])

@@ -1,5 +1,6 @@
 //! Applications: cards with their name, their activity, their contents, and a button to publish.
 
+use windtunnel_diagnosis::cause::state::CUT_OFF;
 use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::{EventKind, ProcState};
 use windtunnel_engine::nats::subject;
@@ -213,7 +214,7 @@ fn details(cx: StageContext<'_>, place: &AppPlace, shown: String) -> Vec<String>
     let state = world.sim().state(place.process).filter(|it| *it != ProcState::Up);
     details.extend(state.map(|it| it.name().to_owned()));
     if cut_off.is_some() {
-        details.push("cut off".to_owned());
+        details.push(CUT_OFF.to_owned());
     }
     details.extend(faults::faults_besides_state(cx.names, cx.faults, place.process));
     details.dedup();

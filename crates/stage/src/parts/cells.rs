@@ -3,6 +3,7 @@
 
 use std::ops::RangeInclusive;
 
+use windtunnel_diagnosis::cause::state::UNFLUSHED;
 use windtunnel_engine::nats::subject;
 use windtunnel_model::{
     Bar, Cell, CellKind, Column, Label, Point, Rect, Scale, StreamRow, TextStyle, Tone,
@@ -297,7 +298,7 @@ pub(super) fn remark(
     let (texts, tone) = if !differing.is_empty() {
         (differing.to_vec(), Tone::Fault)
     } else if unflushed > 0 {
-        (vec![format!("{} not yet on disk", count(unflushed, "message"))], Tone::Muted)
+        (vec![format!("{} {UNFLUSHED}", count(unflushed, "message"))], Tone::Muted)
     } else if sequences.end() == 0 && row.lost_plate.is_none() {
         (vec!["no messages yet".to_owned()], Tone::Faint)
     } else if sequences.is_compared && !row.cells.is_empty() {

@@ -1,5 +1,6 @@
 //! Which consumers of a stream are shown, and what is said about them.
 
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_diagnosis::cause::hold;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
@@ -97,7 +98,7 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
         Some(Note { texts: texts.iter().map(ToString::to_string).collect(), tone })
     };
     if consumer.leader().is_none() {
-        return note(&["no leader"], Tone::Fault);
+        return note(&[NO_LEADER], Tone::Fault);
     }
     let held = shown_hold(cx, consumer)?;
     let tone = match held {

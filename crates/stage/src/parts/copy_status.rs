@@ -1,5 +1,6 @@
 //! The status of messages for the streams that copy only some of them: a row below the cells for each.
 
+use windtunnel_diagnosis::cause::state;
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView};
 use windtunnel_model::{Rect, StreamRow, TextStyle, Tone};
 use windtunnel_query::copies::feed::Feed;
@@ -62,12 +63,12 @@ pub(super) fn add(
             let Some(message) = get(best.stream, cell.seq) else { continue };
             let mut statuses = sources.clone().map(|it| cx.statuses.status(message.into(), it));
             let (words, sign, tone) = match statuses.find(|it| *it != MessageStatus::FilteredOut) {
-                None => ("filtered out", "–", Tone::Faint),
-                Some(MessageStatus::BeforeStart) => ("before the start", "·", Tone::Faint),
-                Some(MessageStatus::Copied(_)) => ("copied", "✓", Tone::Ack),
+                None => (state::FILTERED_OUT, "–", Tone::Faint),
+                Some(MessageStatus::BeforeStart) => (state::BEFORE_START, "·", Tone::Faint),
+                Some(MessageStatus::Copied(_)) => (state::COPIED, "✓", Tone::Ack),
                 Some(MessageStatus::Duplicate) => ("duplicate", "=", Tone::Muted),
-                Some(MessageStatus::Missed(_)) => ("missed", "!", Tone::Fault),
-                Some(_) => ("not copied yet", "", Tone::Muted),
+                Some(MessageStatus::Missed(_)) => (state::MISSED, "!", Tone::Fault),
+                Some(_) => (state::WAITING, "", Tone::Muted),
             };
             if cell.rect.w < MIN_WIDTH_FOR_WORDS {
                 // A sign cannot say which of several copies it is about.

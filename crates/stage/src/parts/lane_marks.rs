@@ -196,7 +196,8 @@ fn label(mark: &LaneMark, has_pointer: bool) -> Option<Label> {
         }
         (None, MarkState::Undelivered) => return None,
         (None, MarkState::Done) => {
-            vec![format!("{} {}", style.sign, style.words), style.sign.to_owned()]
+            let [long, short] = [style.words, style.short].map(|it| format!("{} {it}", style.sign));
+            vec![long, short, style.sign.to_owned()]
         }
         (None, _) => names.map(str::to_owned).into(),
     };
@@ -222,9 +223,9 @@ pub(super) fn describe(lane: &ConsumerLane) -> String {
     for run in lane.marks.chunk_by(is_same_run) {
         let seqs = *run[0].seqs.start()..=*run[run.len() - 1].seqs.end();
         let noun = if seqs.start() == seqs.end() { "message" } else { "messages" };
-        let count = run[0].count.map(|count| format!("{count} ")).unwrap_or_default();
-        let words = run[0].state.style().words;
-        text.push_str(&format!("; {noun} {}: {count}{words}", range_text(&seqs)));
+        let counted = run[0].counted_states();
+        let words = counted.as_deref().unwrap_or(run[0].state.style().words);
+        text.push_str(&format!("; {noun} {}: {words}", range_text(&seqs)));
     }
     text.extend(lane.next.map(|next| format!("; message {next} is next")));
     text

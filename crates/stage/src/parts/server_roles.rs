@@ -1,6 +1,7 @@
 //! The words between a server and its row in an unfolded region: its role for the stream in the rows, its
 //! term if that is disputed, its faults, and how many of its messages are not on disk yet.
 
+use windtunnel_diagnosis::cause::state::{CUT_OFF, DIVERGED, UNFLUSHED};
 use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
@@ -63,14 +64,14 @@ pub(super) fn add(
 
     let mut details = Vec::new();
     let term = stream.zip(replica).and_then(|(stream, replica)| disputed_term(stream, replica));
-    let reach: Vec<String> = term.into_iter().chain(is_cut_off.then(|| "cut off".into())).collect();
+    let reach: Vec<String> = term.into_iter().chain(is_cut_off.then(|| CUT_OFF.into())).collect();
     if !reach.is_empty() {
         let tone = if is_cut_off { Tone::Fault } else { Tone::Muted };
         details.push(Detail { text: reach.join(", "), tone });
     }
     let diverged = stream.map(|it| world.diverged_replicas(it)).unwrap_or_default();
     if diverged.iter().any(|it| it.server == server) {
-        details.push(Detail { text: "diverged".to_owned(), tone: Tone::Fault });
+        details.push(Detail { text: DIVERGED.to_owned(), tone: Tone::Fault });
     }
     let has_led = replica.and_then(|it| it.raft).is_some_and(|it| it.role() == RaftRole::Leader);
     if hex.state == ProcState::Down && has_led {
@@ -94,7 +95,7 @@ pub(super) fn add(
         && let messages @ 1.. = unsynced(world, replica)
         && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
     {
-        let text = format!("{} not on disk", grouped(messages));
+        let text = format!("{} {UNFLUSHED}", grouped(messages));
         details.push(Detail { text, tone: Tone::Faint });
     }
 
@@ -175,7 +176,7 @@ fn describe(
     let seqs_of = |server| diverged.iter().find(|it| it.server == server).map(|it| &it.seqs);
     if let Some(seqs) = seqs_of(replica.server) {
         let messages = count(seqs.len() as u64, "message");
-        return format!("diverged: it holds {messages} that the stream does not have");
+        return format!("{DIVERGED}: it holds {messages} that the stream does not have");
     }
     let own = last_seq(replica.stream);
     let in_step = stream.replicas.iter().filter(|it| seqs_of(it.server).is_none());

@@ -1,6 +1,7 @@
 //! The problems of a stream that are shown prominently: it has no leader or several, only servers that
 //! are down have it, or its replicas have diverged.
 
+use windtunnel_diagnosis::cause::state::{DIVERGED, NO_LEADER};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::server::Server;
 use windtunnel_engine::world::{Replica, StreamView};
@@ -50,10 +51,10 @@ pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> 
                     count(lost, "replica")
                 ),
             };
-            vec![long, "no majority".to_owned(), "no leader".to_owned()]
+            vec![long, "no majority".to_owned(), NO_LEADER.to_owned()]
         }
         0 if stream.leader().is_some() => diverged(names, stream),
-        0 => vec!["no leader".to_owned()],
+        0 => vec![NO_LEADER.to_owned()],
         leaders => vec![format!("{leaders} leaders")],
     }
 }
@@ -65,5 +66,5 @@ pub(super) fn diverged(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String>
         [only] => format!("{} has diverged", names.world().short_name(only.server)),
         several => format!("{} replicas have diverged", several.len()),
     };
-    vec![long, "diverged".to_owned()]
+    vec![long, DIVERGED.to_owned()]
 }

@@ -107,7 +107,7 @@ fn a_message_has_a_status_for_each_consumer() {
         "Stored: With `retention: limits`, it stays",
         "a: Waiting because the consumer has no open pull request.",
         "b: Filtered out: its subject `orders.a` does not match `orders.b`.",
-        "c: Before the start position: the consumer was created with `deliver_policy: new`.",
+        "c: Before the start: the consumer was created with `deliver_policy: new`.",
         "d: Waiting because the consumer has reached its `max_ack_pending` limit of 1.",
         "e: Acknowledged by cli.",
     ];
