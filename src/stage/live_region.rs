@@ -31,6 +31,7 @@ pub(crate) fn StageSummary() -> impl IntoView {
             <p>
                 "The stage shows clusters, servers, streams and apps. Tab moves into it, "
                 "arrow keys move between its parts, Enter selects one, M lists its actions. "
+                "E explains one part after another, down to each message. "
                 "Space plays and pauses, the left and right arrows step, and the question mark lists all keys."
             </p>
         </section>

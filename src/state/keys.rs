@@ -107,6 +107,7 @@ pub(crate) static BINDINGS: &[Binding] = &[
 /// The keys that the stage handles itself while it has the focus: their names, and what they do.
 pub(crate) static STAGE_KEYS: &[(&str, &str)] = &[
     ("Arrows", "Move to the next item; Enter selects it"),
+    ("E", "Explain the item; again, explain the next part; with Shift, the one before"),
     ("+ −", "Zoom in or out; on a selected link, change its latency"),
     ("Ctrl wheel", "Zoom at the pointer"),
     ("0", "Show everything"),

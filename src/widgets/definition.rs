@@ -18,6 +18,7 @@ use windtunnel_lesson::prose::StyledText;
 use windtunnel_model::lesson::WordsView;
 use windtunnel_panels::lesson_panel::TermMarker;
 
+use super::part_tooltip::is_explain_key;
 use super::translation::replaced;
 use crate::browser::dom::{closest, query, query_all};
 use crate::browser::url_options::UrlOptions;
@@ -199,7 +200,7 @@ impl Popup {
 
     /// A finger cannot hover, so a tap also explains the signs that it selects.
     fn on_click(self, event: &MouseEvent) {
-        let selector = if self.by_mouse.get_value() { ONLY_EXPLAINED } else { EXPLAINED };
+        let selector = if self.by_mouse.get_value() { ONLY_EXPLAINED } else { HOVERED };
         let Some(element) = closest(event, selector) else { return };
         // A term in a label does not activate the label's field.
         event.prevent_default();
@@ -238,6 +239,7 @@ impl Popup {
                 }
             }
             "Escape" | "Enter" | " " => self.show(None),
+            _ if is_explain_key(event) => self.show(None),
             _ => {}
         }
     }

@@ -1,6 +1,6 @@
 //! The tooltip that explains a part of a stage, in a figure and in a playground.
 
-use leptos::ev::MouseEvent;
+use leptos::ev::{KeyboardEvent, MouseEvent};
 use leptos::prelude::*;
 use web_sys::Element;
 use windtunnel_console::{TextPart, split_commands};
@@ -10,6 +10,12 @@ use super::translation::{phrase, phrase_with};
 
 /// The distance between a part and its explanation, in pixels.
 const GAP: f64 = 8.0;
+
+/// Returns whether a key asks a playground's stage for a tooltip.
+pub(crate) fn is_explain_key(event: &KeyboardEvent) -> bool {
+    let is_shortcut = event.ctrl_key() || event.meta_key() || event.alt_key();
+    event.key().eq_ignore_ascii_case("e") && !is_shortcut
+}
 
 /// The way in which the stage's coordinates fit into the picture's element: scaled, and centred.
 #[derive(Clone, Copy)]

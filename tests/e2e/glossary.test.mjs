@@ -3,7 +3,7 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { inspector, open } from "./support/page.mjs";
+import { announced, inspector, open } from "./support/page.mjs";
 
 const popup = (page) => page.getByRole("tooltip");
 const link = (page) => popup(page).getByRole("link");
@@ -77,6 +77,25 @@ test("a message in a playground explains itself, as it does in a figure", async 
   await expect(popup(page)).toBeInViewport({ ratio: 1 });
   await page.keyboard.press("Escape");
   await expect(popup(page)).toHaveCount(0);
+
+  await test.step("the key E begins at the focus, and goes from part to part", async () => {
+    await page
+      .getByRole("button", { name: /^stream ORDERS/ })
+      .first()
+      .focus();
+    await page.keyboard.press("e");
+    await expect(popup(page)).toContainText("A stream, which stores messages");
+    await expect(announced(page)).toContainText("ORDERS. A stream, which stores messages");
+    await expect(async () => {
+      await page.keyboard.press("e");
+      await expect(popup(page)).toContainText("Message 2 in ORDERS", { timeout: 100 });
+    }).toPass({ intervals: [0] });
+    await page.keyboard.press("Shift+E");
+    await expect(popup(page)).toContainText("Message 1 in ORDERS");
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await page.keyboard.press("Escape");
+    await expect(popup(page)).toHaveCount(0);
+  });
 });
 
 test.describe("on a phone", () => {
@@ -96,5 +115,12 @@ test.describe("on a phone", () => {
     await expect(inspector(page)).toBeHidden();
     await page.getByTestId("caption").tap();
     await expect(popup(page)).toHaveCount(0);
+  });
+
+  test("a tap on a message in a playground explains it", async ({ page }) => {
+    await open(page, "playground-mirror.html");
+    await page.locator(".stage__svg .cell.live").first().tap();
+    await expect(popup(page)).toContainText(/Message \d+ in ORDERS/);
+    await expect(popup(page)).toBeInViewport({ ratio: 1 });
   });
 });

@@ -62,3 +62,10 @@ pub struct Explanation {
     /// A few sentences, with settings between backticks. Empty if there is nothing certain to add.
     pub text: String,
 }
+
+impl Explanation {
+    /// Returns the same words for a screen reader.
+    pub fn spoken(&self) -> String {
+        format!("{}. {}", self.title, self.text.replace('`', ""))
+    }
+}

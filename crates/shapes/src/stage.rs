@@ -97,7 +97,7 @@ pub fn topology(stage: &Stage, focused: &str, drop_target: &str) -> Vec<Shape> {
     shapes
 }
 
-/// Draws the outline around the part of a figure that is being explained.
+/// Draws the outline around the part that is being explained.
 pub fn asked_part(explanation: &Explanation) -> Shape {
     Shape::rect("asked", explanation.rect.grow(2.0), 7.0)
 }

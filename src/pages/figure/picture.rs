@@ -6,7 +6,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use leptos::svg::Svg;
 use leptos_use_resize_observer::use_resize_observer;
-use windtunnel_model::LayoutHints;
+use windtunnel_model::{Explanation, LayoutHints};
 use windtunnel_panels::explain::Pointer;
 use windtunnel_player::PlayerCommand;
 use windtunnel_shapes::{asked_part, background, motion, topology, view_box};
@@ -71,9 +71,7 @@ pub(super) fn Picture() -> impl IntoView {
         let Some(pointer) = pointer_for(&event.key()) else { return };
         event.prevent_default();
         ask(pointer);
-        let spoken = explanation
-            .get_untracked()
-            .map(|it| format!("{}. {}", it.title, it.text.replace('`', "")));
+        let spoken = explanation.read_untracked().as_ref().map(Explanation::spoken);
         player.announcer.say(AnnouncementPart::Caption, &spoken.unwrap_or_default());
     };
     view! {

@@ -155,9 +155,7 @@ pub(crate) fn describe_already_gone(
     beginning: &str,
 ) -> Option<String> {
     let removal = removal_clause(past, message.removal?);
-    Some(format!(
-        "Before the start: it was already gone when the {beginning}. It {removal}."
-    ))
+    Some(format!("Before the start: it was already gone when the {beginning}. It {removal}."))
 }
 
 /// Describes a message that a reader has missed permanently. `verb` is what did not happen: "delivered".

@@ -2,9 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use windtunnel_diagnosis::cause::state::UNFLUSHED;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
+use windtunnel_diagnosis::cause::state::UNFLUSHED;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::Count;
 use windtunnel_model::{Bar, Cell, CellFacts, CellKind};

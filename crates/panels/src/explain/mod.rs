@@ -7,6 +7,7 @@ mod words;
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_model::{Explanation, Motion, Point, Rect, Stage};
+use windtunnel_query::Entity;
 use windtunnel_text::list;
 
 use spots::Spot;
@@ -20,10 +21,12 @@ const REACH: f64 = 8.0;
 const MAX_NAMED_PACKETS: usize = 4;
 
 /// The way in which the reader chooses a part.
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, PartialEq)]
 pub enum Pointer {
     /// The part at a point of the stage.
     At(Point),
+    /// The part that stands for a thing, or else the first part.
+    Of(Entity),
     /// The next part in reading order.
     Next,
     /// The part before it.
@@ -48,6 +51,7 @@ pub fn find(
     let found = match (pointer, index) {
         (Pointer::Away, _) => None,
         (Pointer::At(point), _) => at(&all, point),
+        (Pointer::Of(thing), _) => all.iter().find(|it| it.id.is_whole_of(&thing)).or(all.first()),
         (Pointer::Previous | Pointer::Up, None) => all.last(),
         (Pointer::Next | Pointer::Down, None) => all.first(),
         (Pointer::Next, Some(index)) => all.get((index + 1) % all.len()),

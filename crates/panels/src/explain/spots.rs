@@ -20,6 +20,13 @@ pub struct SpotId {
     detail: Detail,
 }
 
+impl SpotId {
+    /// Returns whether the part stands for a thing as a whole.
+    pub(super) fn is_whole_of(&self, thing: &Entity) -> bool {
+        self.owner == *thing && self.detail == Detail::Whole
+    }
+}
+
 /// Tells apart the parts of one owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Detail {

@@ -6,8 +6,8 @@ use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::{Holder, MessageStatus};
 use windtunnel_model::{
-    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, Packet,
-    ServerHex, Sign, Stage, StreamRole, StreamRow,
+    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, Packet, ServerHex,
+    Sign, Stage, StreamRole, StreamRow,
 };
 use windtunnel_query::Entity;
 use windtunnel_text::{capitalized, times};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_captions::{describe_call, kv, object};
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::client::app_config::{AppSetting, Job, KvApp, KvAppData};
 use windtunnel_engine::client::{
     Activity, Behaviour, Call, CallOutcome, Client, Counters, OpId, OpRecord,

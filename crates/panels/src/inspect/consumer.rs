@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_console::LineBuilder;
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::nats::api::{ConsumerInfo, SequenceInfo};
 use windtunnel_engine::world::{ClusterId, ConsumerView, MessageStatus, StreamReader};

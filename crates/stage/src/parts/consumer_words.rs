@@ -1,7 +1,7 @@
 //! Which consumers of a stream are shown, and what is said about them.
 
-use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_diagnosis::cause::hold;
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold};
 use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::{ConsumerView, ServedStream, StreamView};
