@@ -103,8 +103,6 @@ fn run(task: Task) -> Result<()> {
     let sh = &Shell::new()?;
     sh.change_dir(util::root());
     sh.set_var("PYTHONDONTWRITEBYTECODE", "1");
-    // On Windows, Python would write to a pipe in the system's code page.
-    sh.set_var("PYTHONUTF8", "1");
     match task {
         Task::Serve { port, no_open } => page::serve(sh, port, !no_open),
         Task::Build => page::build(sh),
