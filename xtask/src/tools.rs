@@ -9,7 +9,7 @@ use xshell::{Shell, cmd};
 use crate::util::{executable, has_version, probe, root};
 
 const NATS_SERVER_VERSION: &str = "2.15.1";
-const NATS_CLI_VERSION: &str = "0.5.0";
+const NATS_CLI_VERSION: &str = "0.5.1";
 const NATS_PY_VERSION: &str = "2.17.0";
 const TZDATA_VERSION: &str = "2026.6";
 const GO_VERSION: &str = "1.27.5";

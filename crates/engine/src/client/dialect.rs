@@ -13,7 +13,7 @@ pub enum Dialect {
     /// nats-py 2.17, which the simulated applications use.
     #[default]
     Python,
-    /// nats.go 1.53, which the `nats` CLI uses.
+    /// nats.go 1.55, which the `nats` CLI uses.
     Go,
 }
 
