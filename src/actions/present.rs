@@ -6,8 +6,10 @@ use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 use windtunnel_player::what_if::WhatIf;
 
+use crate::browser::dom::query;
 use crate::browser::focus;
 use crate::state::handle::PlayerHandle;
+use crate::state::overlays::Overlays;
 use crate::widgets::popover;
 use crate::widgets::translation::phrase;
 
@@ -35,19 +37,34 @@ pub(crate) fn set_presenting(player: PlayerHandle, is_presenting: bool) {
     }
 }
 
-/// Closes what the speaker has opened last: a menu, else the panels, else a comparison. Returns false if
-/// nothing is open.
-pub(crate) fn close_topmost(player: PlayerHandle) -> bool {
-    if popover::close() {
+/// Closes an open menu, of the header or of a thing on the stage. Returns false if there is none.
+pub(crate) fn close_menu(overlays: Overlays) -> bool {
+    // `overlays.menu` is also set for a thing without actions, which shows no menu.
+    let has_context_menu = query::<web_sys::Element>(".menu[role=menu]").is_some();
+    overlays.close_menu();
+    has_context_menu || popover::close()
+}
+
+/// Closes what is in front: a dialog, a menu, a cut, the slide of a what-if, the panels, or the comparison that
+/// is being played. Returns false if nothing is open.
+pub(crate) fn close_topmost(player: PlayerHandle, overlays: Overlays) -> bool {
+    if let Some(dialog) = query::<web_sys::HtmlDialogElement>("dialog[open]") {
+        dialog.close();
         return true;
     }
-    let has_what_if = player
+    if close_menu(overlays) {
+        return true;
+    }
+    let (has_slide, is_comparing) = player
         .what_if
-        .with_untracked(|it| it.pair.is_some() || it.slide.is_some() || it.progress.is_some());
-    if player.drawer_tab.get_untracked().is_some() || player.selection().is_some() {
+        .with_untracked(|it| (it.slide.is_some(), it.pair.is_some() || it.progress.is_some()));
+    let has_panel = player.drawer_tab.get_untracked().is_some() || player.selection().is_some();
+    if overlays.cutting.get_untracked() {
+        overlays.cutting.set(false);
+    } else if has_panel && !has_slide {
         player.drawer_tab.set(None);
         player.select(None);
-    } else if has_what_if {
+    } else if has_slide || is_comparing {
         player.command_what_if(WhatIf::end);
     } else {
         return false;
@@ -73,12 +90,13 @@ pub(crate) fn request_fullscreen(player: PlayerHandle) -> bool {
 #[component]
 pub(crate) fn PresentButton() -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
+    let overlays = expect_context::<Overlays>();
     let _ = use_event_listener(window(), ev::click, move |_| _ = request_fullscreen(player));
     // In full screen, the browser keeps Escape for itself. If the mode goes on, the next press returns there.
     let _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
         if document().fullscreen_element().is_none() && player.presenting.get_untracked() {
             player.asked_for_fullscreen.set(false);
-            if !close_topmost(player) {
+            if !close_topmost(player, overlays) {
                 set_presenting(player, false);
             }
         }

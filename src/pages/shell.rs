@@ -219,13 +219,11 @@ impl Shortcuts {
         match action {
             // A remote control has no Escape, and nothing may move on behind a menu.
             KeyAction::Command(PlayerCommand::NextPart | PlayerCommand::PreviousPart)
-                if is_presented && popover::close() => {}
+                if is_presented && present::close_menu(overlays) => {}
             KeyAction::Command(PlayerCommand::NextPart) if is_presented => {
-                overlays.menu.set(None);
                 presentation::press(player, loader, Direction::Next);
             }
             KeyAction::Command(PlayerCommand::PreviousPart) if is_presented => {
-                overlays.menu.set(None);
                 presentation::press(player, loader, Direction::Previous);
             }
             KeyAction::Command(command) => {
@@ -256,14 +254,14 @@ impl Shortcuts {
             }
             KeyAction::SwitchRun => popover::toggle("what-if"),
             KeyAction::Menu(class) => popover::toggle(class),
-            KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
-            KeyAction::Escape if popover::close() => {}
             KeyAction::Escape if is_presented => {
                 // A presentation that its host has asked for remains one.
-                if !present::close_topmost(player) && !is_hosted_presentation {
+                if !present::close_topmost(player, overlays) && !is_hosted_presentation {
                     present::set_presenting(player, false);
                 }
             }
+            KeyAction::Escape if overlays.cutting.get_untracked() => overlays.cutting.set(false),
+            KeyAction::Escape if popover::close() => {}
             KeyAction::Escape if player.selection().is_some() => {
                 if query::<web_sys::Element>(".inspector:focus-within").is_some() {
                     focus_stage();
