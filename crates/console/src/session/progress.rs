@@ -164,7 +164,10 @@ impl Session {
 
     /// Returns the output of an entry in this state of the world.
     pub fn render(&self, entry: &ConsoleEntry, world: &World) -> Output {
-        if !entry.is_visible_at(world.position()) {
+        // `World::try_apply_input` keeps the position if an input has no effect, as in a needless heal.
+        let is_applied =
+            matches!(entry.kind, EntryKind::Applied(_)) && entry.position == world.position();
+        if !is_applied && !entry.is_visible_at(world.position()) {
             return Output::new(Vec::new(), CommandState::NotYet);
         }
         match &entry.kind {
