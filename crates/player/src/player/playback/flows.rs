@@ -6,6 +6,7 @@ use windtunnel_engine::kernel::BranchId;
 use windtunnel_engine::world::{Input, StreamName, World};
 use windtunnel_lesson::ShownNames;
 use windtunnel_model::controls::FlowChoices;
+use windtunnel_query::Entity;
 use windtunnel_query::focus::acted_on::acted_on;
 use windtunnel_query::focus::flows::{Flow, flows};
 use windtunnel_query::focus::in_use::last_stream;
@@ -69,7 +70,8 @@ impl Playback {
         let shown = if flows.len() > 1 && self.has_chosen_all() {
             None
         } else {
-            self.chosen_among(&flows).or_else(|| self.last_acted_on(&flows))
+            let usual = self.chosen_among(&flows).or_else(|| self.last_acted_on(&flows));
+            self.with_followed_message(&flows, usual).or(usual)
         };
         let flow = shown.and_then(|index| flows.get(index));
         self.flows.names = flow.map(|it| ShownNames::for_stream(self.world(), &it.root));
@@ -90,6 +92,17 @@ impl Playback {
         let stream = self.world().stream(self.world().cluster_id(cluster)?, name)?;
         let stream = StreamName { cluster: stream.cluster, name: stream.name.clone() };
         flows.iter().position(|flow| flow.streams.contains(&stream))
+    }
+
+    /// Returns the index of a flow with the followed message, if there is one; `usual` if that has it.
+    fn with_followed_message(&self, flows: &[Flow], usual: Option<usize>) -> Option<usize> {
+        let Entity::Message { cluster, stream, .. } = self.timeline.followed_message()?.entity()
+        else {
+            return None;
+        };
+        let stream = self.world().stream(cluster, &stream)?;
+        let stream = StreamName { cluster: stream.cluster, name: stream.name.clone() };
+        usual.into_iter().chain(0..flows.len()).find(|&index| flows[index].streams.contains(&stream))
     }
 
     /// Returns the index of the flow of the last action; before any, of the first flow. If several flows have
