@@ -142,7 +142,7 @@ fn a_link_between_running_regions_needs_no_restart_of_the_leaf() {
     };
     assert_eq!((hubs("ap/n1"), hubs("c/n1"), cluster.count_exits()), (1, 2, exits));
     let ring = Growth::AddLink { link: ClusterLink::leaf("ap", "eu") };
-    assert!(cluster.grow(ring).contains("must not form a loop"));
+    assert!(cluster.grow(ring).contains("closes a loop"));
 }
 
 fn unlink(a: &str, b: &str) -> Growth {

@@ -10,6 +10,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::faults::CRASH;
 use windtunnel_engine::world::{ClusterId, Topology, World};
 use windtunnel_lesson::Lesson;
+use windtunnel_model::controls::FlowChoices;
 use windtunnel_model::{LayoutHints, LinkLineKind};
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_testing::read_content;
@@ -218,9 +219,18 @@ fn what_is_put_in_another_region_is_stored_in_us_east_and_mirrored_back() {
     }
 }
 
+/// Returns a player that shows every stream of a world, instead of one flow.
+fn show_all(world: World) -> Player {
+    let mut player = Player::new(world);
+    let (name, value) = (FlowChoices::NAME.to_owned(), FlowChoices::ALL.to_owned());
+    player.view_model();
+    player.dispatch(PlayerCommand::Choose { name, value });
+    player
+}
+
 #[test]
 fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
-    let mut player = Player::new(begin().world);
+    let mut player = show_all(begin().world);
     for (width, height) in [(796.0, 452.0), (820.0, 414.0), (390.0, 471.0)] {
         let hints = LayoutHints { width, height, ..player.view().hints() };
         player.dispatch(PlayerCommand::SetHints(hints));
@@ -255,7 +265,7 @@ fn folded_clusters_show_how_they_are_and_packets_run_between_them() {
 fn a_folded_region_tells_what_is_wrong() {
     let mut clusters = begin();
     clusters.run_for(Span::secs(10));
-    let mut player = Player::new(clusters.world);
+    let mut player = show_all(clusters.world);
     let assert_says = |player: &mut Player, cluster: usize, expected: &str| {
         let description = player.view_model().stage.clusters[cluster].a11y.clone();
         assert!(description.contains(expected), "{description}");

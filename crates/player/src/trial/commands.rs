@@ -1,5 +1,5 @@
-//! Follows the commands of the controls through all visits of a trial run, to find misspelt names and subjects
-//! in them.
+//! Follows the commands of the controls through all visits of a trial run, to find misspelt names and
+//! subjects in them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -167,7 +167,8 @@ fn disputed_term(stream: &StreamView<'_>, replica: &Replica<'_>) -> Option<Strin
     stream_health::rivals(stream).contains(&replica.server).then(|| format!("term {term}"))
 }
 
-/// Describes how far a replica has got. It claims nothing about the whole stream, which may have lost messages.
+/// Describes how far a replica has got. It claims nothing about the whole stream, which may have lost
+/// messages.
 fn describe(
     stream: &StreamView<'_>,
     replica: &Replica<'_>,

@@ -102,7 +102,10 @@ impl Playback {
         };
         let stream = self.world().stream(cluster, &stream)?;
         let stream = StreamName { cluster: stream.cluster, name: stream.name.clone() };
-        usual.into_iter().chain(0..flows.len()).find(|&index| flows[index].streams.contains(&stream))
+        usual
+            .into_iter()
+            .chain(0..flows.len())
+            .find(|&index| flows[index].streams.contains(&stream))
     }
 
     /// Returns the index of the flow of the last action; before any, of the first flow. If several flows have
