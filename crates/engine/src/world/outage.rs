@@ -155,15 +155,20 @@ impl World {
         outages.min_by_key(|outage| matches!(outage, Outage::NotConnected { .. }))
     }
 
-    /// Returns the outage that keeps a stream from working, regardless of where a request comes from.
-    pub fn stream_outage(&self, view: &StreamView<'_>) -> Option<Outage> {
-        // Prefers the assigned peers to the replicas: a crashed server has no replica of a memory stream.
-        let assigned = self.server(view.best()?.server)?.assignments().get(view.name);
-        let servers = match assigned {
+    /// Returns the servers that are to have a replica of a stream. Unlike its replicas, they include a server
+    /// that has lost its own, as a crash loses that of a memory stream.
+    pub fn stream_peers(&self, view: &StreamView<'_>) -> Vec<ProcId> {
+        let server = view.best().and_then(|best| self.server(best.server));
+        match server.and_then(|it| it.assignments().get(view.name)) {
             Some(assigned) if assigned.desired.is_none() => assigned.peers.clone(),
             _ => view.replicas.iter().map(|replica| replica.server).collect(),
-        };
-        self.group_outage(Group::Stream(view.stream_name()), &servers, view.leader())
+        }
+    }
+
+    /// Returns the outage that keeps a stream from working, regardless of where a request comes from.
+    pub fn stream_outage(&self, view: &StreamView<'_>) -> Option<Outage> {
+        view.best()?;
+        self.group_outage(Group::Stream(view.stream_name()), &self.stream_peers(view), view.leader())
     }
 
     /// Returns what keeps the group of a consumer from working.

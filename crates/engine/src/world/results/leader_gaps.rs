@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::jetstream::raft::quorum;
 use crate::kernel::{ProcId, Time};
 use crate::world::{Outage, World};
 
@@ -86,10 +87,18 @@ impl LeaderGaps {
     }
 }
 
-/// Returns whether too many replicas of a stream are down, or out of its leader's reach.
+/// Returns whether too many replicas of a stream are stopped, or out of its leader's reach.
 fn lacks_majority(world: &World, stream: &StreamKey) -> bool {
-    matches!(
-        world.stream_by_key(stream).and_then(|view| world.stream_outage(&view)),
-        Some(Outage::NoQuorum { .. } | Outage::LinkDown { .. } | Outage::NotConnected { .. })
-    )
+    let Some(view) = world.stream_by_key(stream) else { return false };
+    if let Some(Outage::NoQuorum { .. } | Outage::LinkDown { .. } | Outage::NotConnected { .. }) =
+        world.stream_outage(&view)
+    {
+        return true;
+    }
+    // A server in lame duck mode still runs when its JetStream has stopped.
+    let peers = world.stream_peers(&view);
+    let is_serving = |peer: &&ProcId| {
+        world.is_up(**peer) && world.server(**peer).is_some_and(|it| !it.has_stopped_jetstream())
+    };
+    peers.iter().filter(is_serving).count() < quorum(peers.len())
 }

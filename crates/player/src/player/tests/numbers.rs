@@ -87,6 +87,20 @@ fn a_stream_is_without_a_leader_from_the_moment_that_its_leader_is_cut_off() {
 }
 
 #[test]
+fn a_stream_is_without_a_leader_once_its_followers_are_lame_ducks() {
+    let mut world = world_after(&["stream add S --subjects s --replicas 3 --defaults"]);
+    let leader = world.stream(US, "S").unwrap().leader().unwrap();
+    let leader = world.short_name(leader).to_owned();
+    for follower in ["n1", "n2", "n3"].into_iter().filter(|it| *it != leader) {
+        type_lines(&mut world, &[&format!("fault lame-duck {follower}")]);
+    }
+    pass(&mut world, 4);
+    let results = world.results();
+    let gap = results.periods(Downtime::NoLeader).iter().find(|gap| &*gap.stream == "S").unwrap();
+    assert!(gap.length() > Span::secs(3) && !gap.is_over, "{gap:?}");
+}
+
+#[test]
 fn a_publish_counts_from_its_call_and_only_once() {
     let mut world = world_after(&[
         "fault cut checkout us-east",

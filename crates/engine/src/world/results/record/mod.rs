@@ -12,7 +12,7 @@ use crate::client::{self, Call, OpId};
 use crate::kernel::{DropReason, EventId, OneShotFault, ProcId, Time};
 use crate::nats::Message;
 use crate::nats::protocol::{ClientOp, ServerOp};
-use crate::server::Frame;
+use crate::server::{self, Frame};
 use crate::world::{Event, EventKind, Input, NodeInput, Note, World};
 
 use super::circumstances::Circumstances;
@@ -190,7 +190,10 @@ impl Record {
             EventKind::OneShotSet { one_shot: OneShotFault::Twice } => {
                 self.duplicate_faults.push(event.id)
             }
-            EventKind::Note(Note::Server(note)) => self.read_note(world, event, note),
+            EventKind::Note(Note::Server(note)) => {
+                self.faults_changed |= matches!(note, server::Note::JetStreamStopped { .. });
+                self.read_note(world, event, note);
+            }
             EventKind::Note(Note::Client(note)) => self.read_client_note(world, place, note),
             EventKind::Input(NodeInput::Program(_)) => {
                 let is_done = false;
