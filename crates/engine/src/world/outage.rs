@@ -168,7 +168,11 @@ impl World {
     /// Returns the outage that keeps a stream from working, regardless of where a request comes from.
     pub fn stream_outage(&self, view: &StreamView<'_>) -> Option<Outage> {
         view.best()?;
-        self.group_outage(Group::Stream(view.stream_name()), &self.stream_peers(view), view.leader())
+        self.group_outage(
+            Group::Stream(view.stream_name()),
+            &self.stream_peers(view),
+            view.leader(),
+        )
     }
 
     /// Returns what keeps the group of a consumer from working.

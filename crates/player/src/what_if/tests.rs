@@ -292,6 +292,24 @@ fn a_run_that_escapes_a_duplicate_by_stopping_is_not_called_better() {
 }
 
 #[test]
+fn a_rejection_is_not_denied_because_a_retry_with_the_same_id_succeeds() {
+    let mut page = Page::for_lesson("talks/abandoned-consumer.md");
+    page.choose("on");
+    assert!(!page.sentence().contains("rejected"), "{}", page.sentence());
+}
+
+#[test]
+fn a_stream_that_cannot_elect_a_leader_has_a_reason() {
+    for (label, place) in
+        [("memory", "in memory"), ("power cut", "on disk"), ("disk loss", "on disk")]
+    {
+        let mut page = Page::for_lesson("talks/quorum-lost.md");
+        page.choose(label);
+        assert_contains(&page.answer().details[0], place);
+    }
+}
+
+#[test]
 fn the_pictures_of_many_regions_have_only_those_of_the_answer_and_are_not_shrunk() {
     let mut page = Page::for_lesson("talks/leaf-links-or-gateways.md");
     page.command(|what_if, stage| what_if.ask(stage, 0));

@@ -1,19 +1,19 @@
 //! The reasons for the values of rows, as far as the record of a run has them.
 
 use windtunnel_captions::Story;
-use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::world::Outage;
-use windtunnel_engine::world::results::{Count, Downtime, Harm, PublishOutcome};
-use windtunnel_text::{grouped, list};
+use windtunnel_engine::world::results::{Count, Downtime, Harm, PublishOutcome, RemovalCause};
+use windtunnel_text::{count, grouped, list};
 
 use super::messages;
 use super::reading::{RowSubject, total};
 use crate::what_if::settled::SettledRun;
 
 /// Returns the caption that tells of a kind of harm.
-pub(super) fn harm(run: &SettledRun, count: Count) -> Option<String> {
-    let harms: Vec<&Harm> = run.world.harms().filter(|harm| harm.kind.count == count).collect();
+pub(super) fn harm(run: &SettledRun, kind: Count) -> Option<String> {
+    let harms: Vec<&Harm> = run.world.harms().filter(|harm| harm.kind.count == kind).collect();
     Some(Story::for_harm(&run.world, &harms)?.caption.text())
 }
 
@@ -68,13 +68,33 @@ pub(super) fn interruption(run: &SettledRun, _: &RowSubject) -> Option<String> {
     Some(format!("{} has no working leader at that time, so it cannot store anything.", gap.stream))
 }
 
-/// Explains the longest time until a message was processed, if that message was delivered again.
-pub(super) fn redelivery(run: &SettledRun, _: &RowSubject) -> Option<String> {
+/// Explains the longest time until a message was processed, if that message was sent or delivered again.
+pub(super) fn repetition(run: &SettledRun, _: &RowSubject) -> Option<String> {
     let slowest = run.messages().max_by_key(|message| message.waits().into_iter().max())?;
+    if slowest.tries > 1 && slowest.redeliveries == 0 {
+        return Some(
+            "It had to be sent more than once, and the time counts from the first.".to_owned(),
+        );
+    }
     if slowest.redeliveries == 0 || slowest.done_by().len() != 1 {
         return None;
     }
     Some("It had to be delivered more than once.".to_owned())
+}
+
+/// Explains the messages that a stream lacks at the end, if its retention policy has removed any.
+pub(super) fn retention(run: &SettledRun, subject: &RowSubject) -> Option<String> {
+    let RowSubject::Stream(key) = subject else { return None };
+    let mut removed = 0;
+    for (cause, number) in &run.world.stream_log(key)?.removed {
+        if matches!(cause, RemovalCause::Dequeued | RemovalCause::Unneeded) {
+            removed += number;
+        }
+    }
+    if removed == 0 {
+        return None;
+    }
+    Some(format!("It has removed {} that no one needed any more.", count(removed, "message")))
 }
 
 /// Says why a stream has no leader.
@@ -83,23 +103,38 @@ pub(super) fn stopped_stream(run: &SettledRun, subject: &RowSubject) -> Option<S
     let stream = run.world.stream_by_key(key)?;
     Some(match run.world.stream_outage(&stream)? {
         Outage::NoQuorum { servers: 1, .. } => "Its only server is not running.".to_owned(),
-        Outage::NoQuorum { servers, absent, .. } => format!(
-            "It needs {} of its {servers} servers to run, and has {}.",
-            servers / 2 + 1,
-            servers.saturating_sub(absent.len())
-        ),
+        Outage::NoQuorum { servers, absent, .. } => {
+            let running = match servers.saturating_sub(absent.len()) {
+                0 => "none is".to_owned(),
+                1 => "only 1 is".to_owned(),
+                number => format!("only {number} are"),
+            };
+            match servers {
+                2 => format!("It needs both of its servers, but {running} running."),
+                _ => format!(
+                    "It needs {} of its {servers} servers, but {running} running.",
+                    servers / 2 + 1
+                ),
+            }
+        }
         Outage::LinkDown { .. } => "Its servers cannot reach each other.".to_owned(),
         Outage::Electing { .. } => {
             // The vote of a member that has lost its log counts only if all members vote.
-            let emptied = stream.replicas.iter().find(|it| {
-                it.state == ProcState::Up && it.raft.is_some_and(|raft| raft.last_index() == 0)
-            })?;
+            let has_log = |server: ProcId| {
+                let replica = stream.replicas.iter().find(|it| it.server == server);
+                replica.and_then(|it| it.raft).is_some_and(|raft| raft.last_index() > 0)
+            };
+            let peers = run.world.stream_peers(&stream);
+            if peers.iter().all(|it| run.world.is_up(*it)) {
+                return None;
+            }
+            let emptied = peers.into_iter().find(|it| run.world.is_up(*it) && !has_log(*it))?;
             let place =
                 if stream.config()?.storage == Storage::Memory { "in memory" } else { "on disk" };
             format!(
                 "{} is back, but has lost what it had {place}. So no leader can be elected until all \
                  servers are back.",
-                run.world.short_name(emptied.server)
+                run.world.short_name(emptied)
             )
         }
         _ => return None,

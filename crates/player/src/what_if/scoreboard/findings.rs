@@ -6,6 +6,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::results::Downtime;
 
 use super::locks::{NO_TAKEOVER, stopped_owner};
+use super::messages::ever_rejected;
 use super::reading::{Readings, RowSubject, RowValue, total};
 use super::rows::{ROWS, Row, WITHOUT_LEADER};
 use super::times::WAIT_RESOLUTION;
@@ -90,7 +91,10 @@ fn difference(
             let totals = exact_totals(readings)?;
             let larger = usize::from(totals[1] > totals[0]);
             let gap = totals[0].abs_diff(totals[1]);
-            if gap == 0 {
+            // With an ID, a second attempt is the same message, and its ack hides that it was rejected.
+            let is_only_hidden = row.rank == Rank::Rejection
+                && ever_rejected(runs[ORIGINAL]) == ever_rejected(runs[CHANGED]);
+            if gap == 0 || is_only_hidden {
                 return None;
             }
             let found =

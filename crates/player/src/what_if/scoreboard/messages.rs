@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
 use windtunnel_engine::world::results::{
-    Count, HistoryPoint, RemovalCause, StreamKey, TrackedMessage,
+    Count, HistoryPoint, PublishOutcome, RemovalCause, StreamKey, TrackedMessage,
 };
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_text::grouped;
@@ -55,6 +55,16 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
 
 pub(super) fn last_rejection(run: &SettledRun) -> Option<HistoryPoint> {
     run.results.entries(Count::Rejected).map(|entry| entry.moment).max()
+}
+
+/// Returns the number of messages of which any attempt was rejected. The results count only the last one.
+pub(super) fn ever_rejected(run: &SettledRun) -> usize {
+    let was_rejected = |message: &&TrackedMessage| {
+        let mut outcomes =
+            message.earlier_outcomes.iter().map(|it| &it.outcome).chain([&message.outcome]);
+        outcomes.any(|it| matches!(it, PublishOutcome::Rejected(_)))
+    };
+    run.messages().filter(was_rejected).count()
 }
 
 /// Returns the unanswered messages, with the number of those that were stored anyway.

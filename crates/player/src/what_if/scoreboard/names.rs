@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use windtunnel_engine::world::World;
+use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::StreamKey;
 
 use super::reading::RowSubject;
@@ -45,12 +46,21 @@ impl<'a> Names<'a> {
     /// Returns the name of a subject for a sentence, which needs one even if there is no other such thing.
     pub(super) fn full_name(&self, subject: &RowSubject) -> String {
         match subject {
-            RowSubject::Stream(key) => self.stream(key).unwrap_or_else(|| key.name.to_string()),
+            RowSubject::Stream(key) => {
+                let name = self.stream(key).unwrap_or_else(|| key.name.to_string());
+                let region = name.strip_prefix(&*key.name).unwrap_or_default();
+                match BucketKind::from_stream_name(&key.name) {
+                    Some(BucketKind::Bucket(bucket)) => format!("the bucket {bucket}{region}"),
+                    Some(BucketKind::Store(store)) => format!("the object store {store}{region}"),
+                    None => name,
+                }
+            }
             RowSubject::Consumer { name, .. } => {
                 format!("the consumer {}", self.name(subject).unwrap_or_else(|| name.to_string()))
             }
             RowSubject::Read { app, name } => format!("{app}'s read of {name}"),
-            RowSubject::App(_) | RowSubject::Run => self.name(subject).unwrap_or_default(),
+            RowSubject::App(app) => app.to_string(),
+            RowSubject::Run => "a stream".to_owned(),
         }
     }
 

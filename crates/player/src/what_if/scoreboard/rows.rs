@@ -146,9 +146,9 @@ const BLOCKED: Wording = Wording::Flag {
     plates: ["not blocked", "blocked"],
 };
 const STUCK: Wording = Wording::Flag {
-    clauses: ["{name} is set up at the end", "{name} is stuck at the end"],
-    instead: ["set up", "stuck"],
-    plates: ["set up", "stuck"],
+    clauses: ["{name} is able to work at the end", "{name} is stuck at the end"],
+    instead: ["able to work", "stuck"],
+    plates: ["able to work", "stuck"],
 };
 const MINORITY: Wording = Wording::Flag {
     clauses: [
@@ -165,8 +165,8 @@ const CONFIRMED: Wording = Wording::Achieved {
 const PROCESSED: Wording =
     Wording::Achieved { predicate: "{is} processed", shortfall: consumers::unprocessed };
 const LOCK_LOSS: Wording = Wording::Times {
-    clause: "an app loses its lock without noticing",
-    never: "no app loses its lock without noticing",
+    clause: "a lock is lost unnoticed",
+    never: "no lock is lost unnoticed",
     plate: "lock lost unnoticed",
 };
 const CRASHES: Wording = Wording::Times {
@@ -175,7 +175,7 @@ const CRASHES: Wording = Wording::Times {
     plate: "a worker crashes",
 };
 const NO_LEADER: TimeWording = TimeWording {
-    clause: "a stream has no working leader, and so cannot store anything,",
+    clause: "{name} has no working leader",
     preposition: "for",
     never: "no stream is ever without a leader",
     plate: "without a leader",
@@ -270,6 +270,9 @@ pub(super) static ROWS: &[Row] = &[
     ),
     damage("Undetected lock loss", locks::unnoticed_losses)
         .told(Rank::Duplicate, LOCK_LOSS)
+        .because(|_, _| {
+            Some("Its key is gone while the app still believes that it holds the lock.".to_owned())
+        })
         .seen_after(Event { words: "the lock was lost", find: locks::last_unnoticed_loss }),
     // What became of the messages.
     results!(count, Acknowledged).told(Rank::Work, CONFIRMED).because(causes::unconfirmed),
@@ -285,7 +288,8 @@ pub(super) static ROWS: &[Row] = &[
     count("Removed by a limit", messages::removed_by_limit)
         .counting(Rank::Detail, "{is} removed by a limit"),
     measure("Stored at the end", messages::held)
-        .told(Rank::Detail, Wording::Value("{name} holds {} at the end")),
+        .told(Rank::Detail, Wording::Value("{name} holds {} at the end"))
+        .because(causes::retention),
     // What the consumers did.
     measure("Processed", consumers::done).told(Rank::Answer, Wording::Value("{name} finishes {}")),
     row(Group::Total, "Processed by any consumer", consumers::done_by_any, RowValue::Count(0))
@@ -295,7 +299,8 @@ pub(super) static ROWS: &[Row] = &[
     measure("Terminated", consumers::terminated).counting(Rank::Work, "{is} dropped by a worker"),
     count("Worker crashes during a task", consumers::crashes).told(Rank::Outage, CRASHES),
     // Times.
-    time(WITHOUT_LEADER, times::without_leader, Rank::Delay, NO_LEADER),
+    time(WITHOUT_LEADER, times::without_leader, Rank::Delay, NO_LEADER)
+        .because(|_, _| Some("Without one, a stream cannot store anything.".to_owned())),
     time(
         "Longest time in which publishes failed",
         times::failed_publishes,
@@ -307,7 +312,7 @@ pub(super) static ROWS: &[Row] = &[
         .told(Rank::Outage, MINORITY)
         .seen_after(Event { words: "the outage began", find: times::longest_leader_loss }),
     time("Longest time until a message was processed", times::until_done, Rank::Delay, WAIT)
-        .because(causes::redelivery),
+        .because(causes::repetition),
     time("Longest time to reach max deliver", times::until_given_up, Rank::Delay, GIVING_UP),
     time("Typical publish latency", times::usual_publish, Rank::Delay, LATENCY),
     // Answers to reads, and who won a race.

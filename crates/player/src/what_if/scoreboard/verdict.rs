@@ -3,9 +3,10 @@
 
 use windtunnel_captions::{harmed_stream, noun};
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::results::Downtime;
+use windtunnel_engine::world::results::{Count, Downtime};
 use windtunnel_query::Entity;
 use windtunnel_query::format::spoken;
+use windtunnel_text::{count, grouped};
 
 use super::Scoreboard;
 use super::findings::{CHANGED, Finding, Findings, ORIGINAL, have_unequal_elections};
@@ -16,8 +17,7 @@ use super::wording::{Nouns, Rank, Wording};
 use crate::what_if::settled::SettledRun;
 
 const NO_DIFFERENCE: &str = "Nothing that we count differs.";
-const ONLY_ELECTIONS: &str =
-    "Nothing that we count differs, apart from some seconds around an election.";
+const ONLY_WAITS: &str = "Nothing that we count differs, apart from some seconds of waiting.";
 const ONLY_DETAILS: &str = "The totals are the same. Only details differ, which Numbers lists.";
 const CHANCE: &str = "The elections took different times, which is partly chance.";
 const PROGRAM_RUNS: &str = "A program is still running, so the counts can change.";
@@ -86,10 +86,18 @@ impl Verdict {
         let main = differences.first();
         if let Some(main) = main {
             sentences.push(writer.sentence(main));
-            sentences.extend(writer.cause(main));
-            sentences.extend(writer.trade_off(main, &differences));
+            let mut details = [writer.cause(main), writer.trade_off(main, &differences)];
+            // The question is about the changed run, so its price comes before the trouble of the original.
+            if main.worse == Some(ORIGINAL) {
+                details.reverse();
+            }
+            sentences.extend(details.into_iter().flatten());
         } else if sentences.is_empty() {
             sentences.push(without_finding(runs, scoreboard).to_owned());
+            if shared.is_none() && runs.into_iter().all(has_kept_each_message_once) {
+                sentences
+                    .push(format!("In both runs, no {} is lost or stored twice.", writer.noun));
+            }
         }
         if let Some(shared) = &shared
             && main.is_none_or(|main| main.rank > Rank::Duplicate)
@@ -127,7 +135,12 @@ impl Writer<'_> {
         finding: &Finding,
         write: impl FnOnce(Wording, Nouns<'_>) -> String,
     ) -> String {
-        let subject = self.names.full_name(&finding.subject);
+        let subject = match finding.values.each_ref().map(RowValue::measured_at) {
+            [Some(original), Some(changed)] if original == changed => original,
+            [Some(only), None] | [None, Some(only)] => only,
+            _ => &finding.subject,
+        };
+        let subject = self.names.full_name(subject);
         write(finding.row.wording, Nouns { message: self.noun, subject: &subject })
     }
 
@@ -142,9 +155,22 @@ impl Writer<'_> {
     }
 
     fn cause(&self, finding: &Finding) -> Option<String> {
-        let worse = finding.worse?;
-        let cause = (finding.row.cause)(self.runs[worse], &finding.subject)?;
-        Some(if worse == CHANGED { cause } else { format!("As it ran: {cause}") })
+        if let (Wording::Achieved { shortfall, .. }, None) = (finding.row.wording, finding.worse) {
+            // Otherwise a run that only lasts longer would seem to do better.
+            let [original, changed] = [ORIGINAL, CHANGED]
+                .map(|run| finding.values[run].count() + shortfall(self.runs[run]));
+            if original == changed {
+                return None;
+            }
+            return Some(format!(
+                "The runs do not have the same work: this one has {} in all, instead of {}.",
+                count(changed, self.noun),
+                grouped(original)
+            ));
+        }
+        let run = finding.worse.unwrap_or(CHANGED);
+        let cause = (finding.row.cause)(self.runs[run], &finding.subject)?;
+        Some(if run == CHANGED { cause } else { format!("As it ran: {cause}") })
     }
 
     /// Returns the most important difference that speaks for the other run than `main` does.
@@ -188,6 +214,12 @@ const fn gap(finding: &Finding) -> u64 {
     finding.values[ORIGINAL].count().abs_diff(finding.values[CHANGED].count())
 }
 
+/// Returns whether a run has published messages, and has neither lost one nor stored one twice.
+fn has_kept_each_message_once(run: &SettledRun) -> bool {
+    let trouble = [Count::Lost, Count::LostButCopied, Count::Unreachable, Count::StoredTwice];
+    run.messages().next().is_some() && trouble.into_iter().all(|it| run.results.count(it) == 0)
+}
+
 /// Returns the word that fits all messages of both runs: "order", or else "message".
 fn shared_noun(runs: [&SettledRun; 2]) -> &'static str {
     let mut nouns = runs.into_iter().flat_map(|run| run.messages()).map(|it| noun(&it.subject));
@@ -221,7 +253,7 @@ fn without_finding(runs: [&SettledRun; 2], scoreboard: &Scoreboard) -> &'static 
     let has_lasting_gap =
         |run: &&SettledRun| run.results.periods(Downtime::NoLeader).iter().any(|gap| !gap.is_over);
     if differs_only_in_times && original != changed && !runs.iter().any(has_lasting_gap) {
-        ONLY_ELECTIONS
+        ONLY_WAITS
     } else {
         ONLY_DETAILS
     }

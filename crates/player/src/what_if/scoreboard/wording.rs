@@ -129,7 +129,8 @@ impl Wording {
         let template = if begins_sentence { capitalized(&template) } else { template };
         let text = nouns.fill(&template.replacen("{}", &plain_value(value, nouns), 1));
         // A subject can begin with an article: "the consumer billing".
-        if begins_sentence && text.starts_with("the ") { capitalized(&text) } else { text }
+        let has_article = text.starts_with("the ") || text.starts_with("a stream ");
+        if begins_sentence && has_article { capitalized(&text) } else { text }
     }
 
     /// Returns the few words that mark the picture of a run with this value: "3 lost".

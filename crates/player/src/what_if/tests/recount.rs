@@ -91,7 +91,7 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
             let uploads = replicas.flat_map(|it| ObjectStore::from_stream(it.stream).orphans);
             uploads.map(|upload| upload.chunks.len()).sum::<usize>().to_string()
         }
-        () if has("without noticing") => {
+        () if has("lost unnoticed") => {
             let rejected = results.entries(Count::Rejected);
             rejected.filter(|it| it.message.expected_subject_seq > Some(0)).count().to_string()
         }
@@ -111,7 +111,7 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
             let app = world.process(words.split(' ').next()?)?;
             let is_stuck =
                 matches!(world.client(app)?.activity(), Some(Activity::Preparing { .. }));
-            (if is_stuck { "stuck" } else { "set up" }).to_owned()
+            (if is_stuck { "stuck" } else { "able to work" }).to_owned()
         }
         () if has("dropped by a worker") => {
             messages().filter(|it| it.is_terminated).count().to_string()
@@ -163,6 +163,7 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
 /// Returns whether a sentence begins with the name of a stream.
 fn is_about(sentence: &str, world: &World, cluster: ClusterId, name: &str) -> bool {
     let clusters = &world.topology().clusters;
+    let sentence = sentence.replace("The bucket ", "KV_").replace("The object store ", "OBJ_");
     let Some(rest) = sentence.strip_prefix(&format!("{name} ")) else { return false };
     rest.strip_prefix("in ").is_none_or(|rest| rest.starts_with(&clusters[cluster.0].name))
 }
