@@ -5,7 +5,7 @@ use windtunnel_engine::jetstream::raft;
 use windtunnel_engine::kernel::{EventId, EventKind, Trace};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
-use windtunnel_engine::nats::{Answerer, Message, NO_RESPONDERS};
+use windtunnel_engine::nats::{Answerer, Message};
 use windtunnel_engine::server::{self, Account, Frame, GatewayOp, LeafOp, RouteOp};
 use windtunnel_engine::world::{Event, Node, Note};
 
@@ -283,9 +283,8 @@ fn classify_reply(message: &Message) -> Option<Class> {
         Some(Answerer::Stream) if is_error(message) => Some(Class::Rejection),
         Some(Answerer::Stream) => Some(Class::Ack),
         Some(Answerer::Api | Answerer::Trace) => Some(Class::ControlReply),
-        None if message.status().is_some_and(|(code, _)| code == NO_RESPONDERS) => {
-            Some(Class::ControlReply)
-        }
+        // A status, such as "no responders" or "consumer deleted", delivers nothing.
+        None if message.status().is_some() => Some(Class::ControlReply),
         None => None,
     }
 }
@@ -322,7 +321,7 @@ fn classify_from_consumer(message: &Message) -> Class {
     if ack_subject_has(".JS_MIRROR_") || ack_subject_has(".JS_SRC_") {
         Class::Mirror
     } else {
-        Class::Deliver
+        classify_delivered(message)
     }
 }
 

@@ -19,13 +19,15 @@ impl Noun {
         let known = |token| match token {
             "orders" | "order" => Some(Self::Order),
             "tasks" | "task" => Some(Self::Task),
+            // `orders.paid` is news of an order, and not another order.
+            "paid" | "refund" => Some(Self::Message),
             _ => None,
         };
         match SubjectKind::parse(subject) {
             Some(SubjectKind::Key { .. }) => Self::Change,
             Some(SubjectKind::Meta { .. }) => Self::Description,
             Some(SubjectKind::Chunk { .. }) => Self::Chunk,
-            None => subject.split('.').find_map(known).unwrap_or(Self::Message),
+            None => subject.rsplit('.').find_map(known).unwrap_or(Self::Message),
         }
     }
 }
