@@ -102,7 +102,7 @@ fn object_facts(object: &Object) -> Vec<Fact> {
     } else if let Some(to) = info.link() {
         facts.push(fact("link to", bucket::link(to)));
     } else {
-        let chunks = count(object.chunks.len() as u64, "chunk");
+        let chunks = count(info.chunks, "chunk");
         facts.push(fact("size", format!("{} in {chunks}", size(info.size))));
         facts.push(fact("digest", info.digest.as_deref().unwrap_or_default()));
         facts.push(fact("upload", &info.nuid));

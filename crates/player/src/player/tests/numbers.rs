@@ -213,3 +213,15 @@ fn keys_that_are_not_listed_are_still_counted() {
     player.click(stream_in(US, "KV_b"));
     assert_eq!(player.view_model().inspection.unwrap().stats[0].value, "2,500");
 }
+
+#[test]
+fn the_size_of_a_broken_object_counts_the_chunks_that_it_should_have() {
+    let world = world_after(&[
+        "object add o",
+        "object put o --name video --size 3B --chunk-size 1B",
+        "stream rmm OBJ_o 2 -f",
+    ]);
+    let mut player = Player::new(world);
+    player.click(stream_in(US, "OBJ_o"));
+    assert_contains(&format!("{:?}", player.view_model().inspection), "3 B in 3 chunks");
+}
