@@ -64,6 +64,8 @@ pub(super) fn follow(script: &mut Script, name: &str) -> Option<&'static str> {
                 Some((_, control)) => script.add(&line.replacen(label, &control.label, 1)),
                 None => missing = missing.or(Some(line)),
             }
+        } else if line.starts_with("> choose ") {
+            script.add(line);
         } else if let Some(answer) = line.strip_prefix("  ") {
             let caption = script.player().view_model().caption.text();
             if !script.text[said_from..].contains(answer) && !caption.contains(answer) {
