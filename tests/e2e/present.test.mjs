@@ -260,3 +260,85 @@ test("a playground has the keys for faults and for a talk, and a link for one", 
     await expect(cells(page), "a few presses later, the order is stored").toHaveCount(3);
   });
 });
+
+test("the keys of a presentation act on what is in front", async ({ page }) => {
+  await open(page, "talk-quorum-lost.html?present=1");
+  await rest(page);
+  const step = page.locator(".steps-bar__count");
+  const comparison = page.getByTestId("comparison");
+  const results = page.getByRole("tabpanel", { name: "Results" });
+  /** Does what Escape does in full screen, where the page does not get that key. */
+  async function leaveFullScreen() {
+    await page.waitForFunction(() => document.fullscreenElement);
+    await page.evaluate(() => document.exitFullscreen());
+    await drawn(page);
+  }
+  /** Opens the slide of a what-if that the talk has not prepared. */
+  async function compare() {
+    await page.keyboard.press("w");
+    const more = button(page, "Something else…");
+    await more.or(button(page, "R1")).first().waitFor();
+    if (await more.isVisible()) await more.click();
+    await button(page, "R1").click();
+    await expect(comparison.getByRole("img")).toHaveCount(2);
+  }
+
+  await test.step("Page down closes a menu, and does not move the talk", async () => {
+    const before = await slide(page).innerText();
+    const whatIf = page.locator(".what-if .popover__panel");
+    await page.keyboard.press("w");
+    await expect(whatIf).toBeVisible();
+    await press(page, "PageDown");
+    await expect(whatIf).toBeHidden();
+    await page.locator(".server__hex").first().click();
+    await expect(page.getByRole("menu")).toBeVisible();
+    await press(page, "PageDown");
+    await expect(page.getByRole("menu")).toBeHidden();
+    await expect(step).toHaveText(/^1 of/);
+    await expect(slide(page)).toHaveText(before);
+    await press(page, "PageDown");
+    await expect(step).toHaveText(/^2 of/);
+  });
+
+  await test.step("Escape ends a comparison, on its slide and while a run of it is played", async () => {
+    await compare();
+    await press(page, "Escape");
+    await expect(comparison).toHaveCount(0);
+    await compare();
+    await button(page, "Play this run").click();
+    await expect(page.locator(".workbar.comparing")).toBeVisible();
+    await page.keyboard.press("Escape");
+    await expect(page.locator(".workbar.comparing")).toHaveCount(0);
+    await expect(page.locator(".page.present")).toBeVisible();
+  });
+
+  await test.step("so does Escape in full screen, even with a panel behind the slide", async () => {
+    await page.keyboard.press("r");
+    await expect(results).toBeVisible();
+    await compare();
+    await leaveFullScreen();
+    await expect(comparison).toHaveCount(0);
+    await page.keyboard.press("?");
+    await expect(page.getByRole("dialog")).toBeVisible();
+    await leaveFullScreen();
+    await expect(page.getByRole("dialog")).toBeHidden();
+    await expect(page.locator(".page.present")).toBeVisible();
+  });
+});
+
+test("in a presented playground, the console takes the place of the controls", async ({ page }) => {
+  await open(page, "playground-replicas.html?present=1");
+  const control = button(page, "Publish an order");
+  await expect(control).toBeVisible();
+  await page.keyboard.press("4");
+  await expect(page.locator(".console__input")).toBeFocused();
+  await expect(control).toBeHidden();
+  await drawn(page);
+  expect((await page.locator(".stage").boundingBox()).width).toBeGreaterThanOrEqual(1280 / 2 - 1);
+  await expect.poll(() => coveredBy(page.getByRole("tabpanel", { name: "Console" }))).toEqual([]);
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await page.keyboard.press("Escape");
+  await page.keyboard.press("Escape");
+  await expect(control).toBeVisible();
+  await expect(page.locator(".page.present")).toBeVisible();
+});

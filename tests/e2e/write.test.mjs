@@ -106,6 +106,28 @@ test("a draft keeps its kind and its tick, whatever happens to the others", asyn
   expect(manifest.match(/Alpha|Beta|Gamma/g)).toEqual(["Gamma", "Alpha"]);
 });
 
+test("a figure gets no tick while it has a likely mistake or an error", async ({ page }) => {
+  await visit(page, "?write");
+  await page.getByLabel("Start from").selectOption({ label: "A new figure" });
+  await button(page, "New draft").click();
+  const findings = page.getByRole("region", { name: "Errors and advice" });
+  await expect(findings).toContainText("✓ No errors");
+  const front = (await editor(page).inputValue()).match(/^---\n[\s\S]*?^---\n/m)[0];
+  /** @type {[string[], RegExp][]} */
+  const drafts = [
+    [["nats pub -J order.new x"], /1 likely mistake.*never reached a stream/],
+    [Array(5).fill("nats pub -J orders.new x"), /leaves out 1 control.*does not show this control/],
+    [["fault crash biler"], /an error instead of the figure.*biler/],
+  ];
+  for (const [commands, text] of drafts) {
+    const controls = commands.map((command, n) => `button: Try ${n}\ndo: ${command}\n`).join("");
+    await editor(page).fill(`${front}\n\`\`\`controls\n${controls}\`\`\`\n`);
+    await expect(findings).toContainText(text);
+    await expect(findings).not.toContainText("✓");
+  }
+  expect(await accessibilityFindings(page)).toEqual([]);
+});
+
 test("the file and the HTML from Publish give a page with a tick", { tag: "@main" }, async ({
   page,
   serve,

@@ -1,9 +1,11 @@
 //! Runs of all kinds become talks, which are then played as a speaker would play them.
 
+use std::collections::BTreeSet;
+
 use windtunnel_engine::kernel::{Rng, Work};
 use windtunnel_engine::world::{ClientSpec, Role};
-use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::outcome_digest;
+use windtunnel_lesson::{Budget, playground};
 use windtunnel_testing::seeds;
 
 use super::*;
@@ -54,6 +56,10 @@ fn paste(player: &mut Player, text: &str) {
     assert_eq!(player.waiting_commands(), 0);
 }
 
+fn lost(player: &Player) -> u64 {
+    player.world().results().count(Count::Lost)
+}
+
 /// Returns the commands of a draft's `run` and `fault` blocks, as lines of the console.
 fn commands_of(draft: &TalkDraft) -> Vec<String> {
     let lines: Vec<&str> = draft.text.lines().collect();
@@ -79,9 +85,8 @@ fn present(draft: &TalkDraft) -> Player {
 
 #[test]
 fn a_pasted_failure_becomes_a_talk_with_the_same_ending_also_after_a_reload_and_from_a_link() {
-    let mut player = open_playground("replicas");
+    let mut player = open_still_playground("replicas");
     paste(&mut player, LOST_ORDERS);
-    let lost = |player: &Player| player.world().results().count(Count::Lost);
     let draft = faithful_draft(&player);
     assert_eq!(lost(&player), 2);
     let typed: Vec<&str> = LOST_ORDERS.lines().filter(|it| !it.starts_with("sleep")).collect();
@@ -98,6 +103,22 @@ fn a_pasted_failure_becomes_a_talk_with_the_same_ending_also_after_a_reload_and_
             talk.world().process("us-east/n3")
         );
     }
+}
+
+/// While the clock runs, each pasted line starts with a frame. So the length of a frame decides whether n3 is
+/// elected before n2 is back.
+#[test]
+fn a_talk_ends_a_race_as_its_run_did() {
+    let mut endings = BTreeSet::new();
+    for frame_ms in [8.0, 16.7, 33.3, 100.0] {
+        let mut player = open_playground("replicas");
+        player.type_text(LOST_ORDERS);
+        while player.tick(frame_ms) {}
+        assert_eq!(player.waiting_commands(), 0);
+        assert_eq!(lost(&present(&faithful_draft(&player))), lost(&player), "{frame_ms} ms");
+        endings.insert(lost(&player));
+    }
+    assert_eq!(Vec::from_iter(endings), [0, 2]);
 }
 
 #[test]
@@ -242,7 +263,9 @@ fn many_actions_share_steps_and_a_long_run_is_cut() {
     player.wait(100);
     faithful_draft(&player);
     player.enter("app set checkout per-second 20");
-    player.wait(200);
+    while player.world().sim().trace().len() < Budget::MAX_LESSON_EVENTS {
+        player.wait(100);
+    }
     let draft = try_draft(&player).unwrap();
     assert!(draft.cut_after.is_some() && draft.replay.is_same(), "{:?}", draft.notes());
 }
