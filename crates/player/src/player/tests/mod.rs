@@ -44,6 +44,7 @@ mod rest;
 mod restore;
 mod retries;
 mod saved_console;
+mod scale;
 mod steps;
 pub(crate) mod support;
 mod terminal;

@@ -1,0 +1,77 @@
+//! Long blocks, large designs and long lectures. `SCALE=10` makes each ten times as large, for a profile.
+
+use super::*;
+use crate::what_if::{OnStage, WhatIf};
+
+/// The screen time of a frame, in milliseconds.
+const FRAME_MS: f64 = 16.0;
+
+fn scaled(size: u64) -> u64 {
+    size * std::env::var("SCALE").map_or(1, |scale| scale.parse().unwrap())
+}
+
+/// Pastes lines into the empty playground, and draws each frame until all of them have ended.
+fn pasted(lines: impl Iterator<Item = String>) -> Player {
+    let mut player = open_playground("empty");
+    player.type_text("nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults");
+    player.type_text(&Vec::from_iter(lines).join("\n"));
+    while player.waiting_commands() > 0 || player.playback.is_command_running() {
+        player.tick(FRAME_MS);
+        player.view_model();
+    }
+    player
+}
+
+#[test]
+fn a_long_block_runs_each_line() {
+    let count = scaled(20);
+    let player = pasted((0..count).map(|n| format!("nats pub -J orders.{n} hi")));
+    assert_eq!(store_of(player.world(), US, "ORDERS").len(), count);
+}
+
+#[test]
+fn a_block_adds_many_streams() {
+    let count = scaled(5);
+    let add = |n| format!("nats stream add S{n} --subjects s{n} --replicas 3 --defaults");
+    assert_eq!(pasted((0..count).map(add)).world().streams().len() as u64, count + 1);
+}
+
+#[test]
+fn many_workers_share_a_consumer() {
+    let count = scaled(5);
+    let consumer = "nats consumer add ORDERS jobs --pull --defaults".to_owned();
+    let worker = |_| "app add worker --set stream=ORDERS --set consumer=jobs".to_owned();
+    let orders = format!("nats pub -J orders.new hi --count {}", 4 * count);
+    let mut player = pasted([consumer].into_iter().chain((0..count).map(worker)).chain([orders]));
+    for _ in 0..200 {
+        player.tick(FRAME_MS);
+        player.view_model();
+    }
+    let results = player.world().results();
+    assert_eq!(
+        [Count::Acknowledged, Count::DeliveredAgain].map(|it| results.count(it)),
+        [4 * count, 0]
+    );
+}
+
+/// Returns *The whole picture*, some time after its shops have opened.
+fn lecture() -> Player {
+    let mut player = open_busy_whole_picture();
+    player.wait(scaled(20));
+    player
+}
+
+#[test]
+fn a_lecture_reopens_at_its_end() {
+    let player = lecture();
+    assert_eq!(player.reloaded().world().digest(), player.world().digest());
+}
+
+#[test]
+fn a_lecture_has_a_what_if() {
+    let mut stage = OnStage { player: &mut lecture(), reduced_motion: false };
+    let mut what_if = WhatIf::default();
+    what_if.choose(&mut stage, sync_always());
+    while what_if.work(&mut stage) {}
+    assert!(what_if.model().pair.is_some());
+}
