@@ -128,7 +128,8 @@ fn inspector_stage_and_results_agree_with_a_recount() {
             uncopied.clone().filter(|it| !origin.contains(*it)).count() as u64,
             "the recount",
         );
-        let left_behind = if results.has_promotion { uncopied.count() } else { 0 };
+        let only_in_origin = uncopied.filter(|it| origin.contains(*it));
+        let left_behind = if results.has_promotion { only_in_origin.count() } else { 0 };
         assert_count(Count::LeftBehind, left_behind as u64, "the recount");
 
         let mut player = Player::new(world.clone());

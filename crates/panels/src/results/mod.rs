@@ -181,8 +181,7 @@ impl Runs {
         // A reader adds the numbers up, so a missing message is in only one of them.
         let behind_and_unreachable = results.left_behind_among(Count::Unreachable);
         let counted_elsewhere = |count| match count {
-            Count::LeftBehind => behind_and_unreachable + results.left_behind_among(Count::Lost),
-            Count::Unreachable => behind_and_unreachable,
+            Count::LeftBehind | Count::Unreachable => behind_and_unreachable,
             Count::Unanswered => results.count(Count::StoredAnyway),
             _ => 0,
         };

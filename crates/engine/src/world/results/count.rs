@@ -278,7 +278,7 @@ impl Count {
                 label: "Left behind",
                 state: "left behind",
                 meaning: "The origin acknowledged the message, but the promoted mirror does not have it. If \
-                    the origin no longer has it either, it also counts as lost.",
+                    the origin no longer has it either, it counts as lost instead.",
                 moment: |message| {
                     let since = message.left_behind.as_ref()?.since;
                     message.is_acknowledged().then_some(message.answered.max(since))

@@ -69,6 +69,7 @@ impl Losses {
                 | ServerNote::SnapshotInstalled { .. }
                 | ServerNote::StreamCreated { .. }
                 | ServerNote::StreamRestored { .. }
+                | ServerNote::StreamUpdated { .. }
                 | ServerNote::StreamDeleted { .. }
                 | ServerNote::CopyRemoved { .. }
                 | ServerNote::Orphaned { .. },
@@ -112,6 +113,12 @@ impl Losses {
             if best.is_some_and(|it| it.is_leader) {
                 let stranded = lost.iter().filter(|it| it.holder.is_some());
                 placements.set_stranded(key, &stranded.map(LostMessage::place).collect());
+            }
+            for LostMessage { id, count, .. } in &lost {
+                // Only a message that still exists somewhere is left behind, and can be recovered.
+                if *count == Count::Lost && messages.get(*id).is_some_and(|it| it.left_behind.is_some()) {
+                    messages.update(*id, |message| message.left_behind = None);
+                }
             }
             let is_in_memory = best.is_some_and(|it| it.stream.config().storage == Storage::Memory);
             record(messages, key, &lost, &self.cause(key.jetstream, is_in_memory, step));

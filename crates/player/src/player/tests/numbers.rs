@@ -177,6 +177,19 @@ fn older_messages_are_only_counted() {
 }
 
 #[test]
+fn a_lost_message_is_not_left_behind_as_well() {
+    let wipe = "fault crash us-east --lose-disk";
+    for faults in [[wipe, PROMOTE], [PROMOTE, wipe]] {
+        let mut world = with_mirror();
+        type_lines(&mut world, &["fault cut us-east eu-west", "pub -J orders.a x --count 3"]);
+        type_lines(&mut world, &faults);
+        pass(&mut world, 3);
+        let counts = [Count::Lost, Count::LeftBehind].map(|count| world.results().count(count));
+        assert_eq!(counts, [3, 0], "{faults:?}");
+    }
+}
+
+#[test]
 fn the_highest_lag_is_what_a_promotion_leaves_behind() {
     let mut world = with_mirror();
     type_lines(&mut world, &["fault cut us-east eu-west", "pub -J orders.a x --count 3"]);

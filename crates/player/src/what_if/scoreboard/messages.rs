@@ -9,7 +9,6 @@ use windtunnel_engine::world::results::{
     Count, HistoryPoint, PublishOutcome, RemovalCause, StreamKey, TrackedMessage,
 };
 use windtunnel_engine::world::{StreamView, World};
-use windtunnel_text::grouped;
 
 use super::locks;
 use super::reading::{Readings, RowSubject, RowValue, sums, total};
@@ -76,19 +75,6 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
             let stored = stored.get(subject).unwrap_or(&RowValue::Count(0)).format();
             *value = RowValue::Remarked(count, format!("{stored} stored anyway"));
         }
-    }
-    readings
-}
-
-/// Returns the messages that a failover has left behind. Those that are lost as well are in two rows, and a
-/// remark keeps a reader from adding them up.
-pub(super) fn left_behind(run: &SettledRun) -> Readings {
-    let mut readings = by_stream(run, Count::LeftBehind);
-    let lost = run.results.left_behind_among(Count::Lost);
-    if lost > 0
-        && let Some(value) = readings.get_mut(&RowSubject::Run)
-    {
-        *value = RowValue::Remarked(value.count(), format!("{} among the lost", grouped(lost)));
     }
     readings
 }

@@ -253,9 +253,7 @@ pub(super) static ROWS: &[Row] = &[
         .because(causes::retry),
     results!(damage, GivenUp).counting(Rank::Loss, "{is} given up"),
     results!(damage, LostUpdates).counting_as(Rank::Loss, "update", "{is} overwritten unseen"),
-    damage(Count::LeftBehind.label(), messages::left_behind)
-        .counting(Rank::Loss, "{is} left behind by the failover")
-        .because(|run, _| causes::harm(run, Count::LeftBehind)),
+    results!(damage, LeftBehind).counting(Rank::Loss, "{is} left behind by the failover"),
     results!(damage, Repeated).counting(Rank::Duplicate, "{is} processed again"),
     results!(damage, Diverged).counting_as(
         Rank::Duplicate,
