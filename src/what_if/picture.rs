@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_model::Rect;
 use windtunnel_player::what_if::Still;
-use windtunnel_shapes::{Shape, background, motion, topology, view_box};
+use windtunnel_shapes::{Shape, background, motion, topology};
 
 use crate::widgets::svg::Drawing;
 
@@ -19,10 +20,15 @@ pub(super) fn picture(still: Memo<Option<Arc<Still>>>) -> impl IntoView {
         let ring = still.get().and_then(|it| it.ring);
         Vec::from_iter(ring.map(|rect| Shape::rect("outcome__ring", rect, RING_CORNER)))
     };
+    // The bounds of a picture that leaves out regions do not begin at the origin.
+    let view_box = move || {
+        let Rect { x, y, w, h } = still.get()?.stage.bounds;
+        Some(format!("{x:.0} {y:.0} {w:.0} {h:.0}"))
+    };
     view! {
         <div class="outcome__picture" role="img" aria-label=move || Some(still.get()?.stage.summary.clone())>
             <div inert translate="no">
-                <svg class="stage__svg" viewBox=move || Some(view_box(still.get()?.stage.bounds))>
+                <svg class="stage__svg" viewBox=view_box>
                     <Drawing shapes=background/>
                     <Drawing shapes=shapes/>
                     <Drawing class="motion" shapes=countdowns/>

@@ -76,7 +76,7 @@ impl Answer {
         pair: &PairModel,
         meter: &Meter,
     ) -> Self {
-        let Verdict { sentence, details, marks, marked, sight } = verdict;
+        let Verdict { sentence, details, marks, marked, sight, .. } = verdict;
         let mut worlds = runs.map(|run| run.world.clone());
         let mut moment = "Both runs at their end".to_owned();
         if let Some(sight) = sight {

@@ -19,6 +19,10 @@ use super::source::RunSource;
 use crate::player::command::PlayerCommand;
 use crate::player::{self, Player, ReplayStatus};
 
+/// The sentence for a difference that the second part of a question has not caused.
+const BEFORE_SEQUEL: &str =
+    "This happens before the second part, which makes no greater difference.";
+
 /// The session on the stage.
 #[derive(Debug)]
 pub struct OnStage<'a> {
@@ -135,8 +139,16 @@ impl Pair {
             Box::pin(Answer::prepared(what_if, script, repeated, &model, meter)).await
         } else {
             let mut verdict = Verdict::new(sides, &model.scoreboard, remarks::refusal(repeated));
-            let warnings = model.warnings.iter().filter(|it| **it != verdict.sentence);
-            verdict.details.extend(warnings.cloned());
+            if !verdict.is_harmful {
+                let warnings = model.warnings.iter().filter(|it| **it != verdict.sentence);
+                verdict.details.extend(warnings.cloned());
+            }
+            let second_part = wanted.sequel.and_then(|first| original.run.inputs.get(first));
+            if let (Some(action), Some(sight)) = (second_part, &verdict.sight)
+                && sight.ends[0].0 < action.at
+            {
+                verdict.details.push(BEFORE_SEQUEL.to_owned());
+            }
             verdict.details.extend(remarks::skipped_sequel(repeated, wanted.sequel));
             Box::pin(Answer::from_verdict(verdict, &change, sides, &starts, &model, meter)).await
         };

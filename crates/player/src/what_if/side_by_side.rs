@@ -37,9 +37,22 @@ impl Still {
     fn new(stage: Stage, world: &World, marked: Option<&Entity>) -> Self {
         let reduced_motion = true;
         let countdowns = countdowns(world.now(), &stage, reduced_motion);
-        let ring = marked.and_then(|it| stage.place_of(it)).map(|it| it.grow(RING_MARGIN));
+        let ring = marked.and_then(|it| marked_area(&stage, it)).map(|it| it.grow(RING_MARGIN));
         Self { stage, motion: Motion { countdowns, ..Motion::default() }, ring }
     }
+}
+
+/// Returns the area of a thing. That of a stream includes its lanes and servers, whose labels and signs a ring
+/// would otherwise cross.
+fn marked_area(stage: &Stage, entity: &Entity) -> Option<Rect> {
+    let mut area = stage.place_of(entity)?;
+    if let Some(row) = stage.stream_rows.iter().find(|row| row.entity == *entity) {
+        let lanes = row.consumers.iter().filter_map(|it| Some(it.lane.as_ref()?.rect));
+        let servers =
+            row.replicas.iter().filter_map(|it| stage.place_of(&Entity::Server(it.server)));
+        area = lanes.chain(servers).fold(area, |all, part| all.union(&part));
+    }
+    Some(area)
 }
 
 /// Returns both pictures of an answer, each for a room of this size in pixels.

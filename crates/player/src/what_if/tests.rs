@@ -310,6 +310,24 @@ fn a_stream_that_cannot_elect_a_leader_has_a_reason() {
 }
 
 #[test]
+fn both_pictures_of_an_outage_follow_the_same_faults() {
+    // The talk, the change, and whether the original and the changed run have a working stream.
+    for (talk, label, is_working) in
+        [("quorum-lost", "R5", [false, true]), ("a-rolling-upgrade", "R1", [true, false])]
+    {
+        let mut page = Page::for_lesson(&format!("talks/{talk}.md"));
+        page.choose(label);
+        let worlds = page.what_if.pair.as_ref().unwrap().answer.worlds.each_ref();
+        let has_leader = |world: &World| {
+            world.results().periods(Downtime::NoLeader).iter().all(|gap| gap.is_over)
+        };
+        assert_eq!(worlds.map(has_leader), is_working, "{talk}");
+        let [original, changed] = worlds.map(|world| world.faults().len());
+        assert!(original > 0 && original == changed, "{talk}: {original} and {changed} faults");
+    }
+}
+
+#[test]
 fn the_pictures_of_many_regions_have_only_those_of_the_answer_and_are_not_shrunk() {
     let mut page = Page::for_lesson("talks/leaf-links-or-gateways.md");
     page.command(|what_if, stage| what_if.ask(stage, 0));

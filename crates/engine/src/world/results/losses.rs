@@ -116,7 +116,9 @@ impl Losses {
             }
             for LostMessage { id, count, .. } in &lost {
                 // Only a message that still exists somewhere is left behind, and can be recovered.
-                if *count == Count::Lost && messages.get(*id).is_some_and(|it| it.left_behind.is_some()) {
+                if *count == Count::Lost
+                    && messages.get(*id).is_some_and(|it| it.left_behind.is_some())
+                {
                     messages.update(*id, |message| message.left_behind = None);
                 }
             }

@@ -12,6 +12,7 @@ mod names;
 mod reading;
 mod reads;
 mod rows;
+mod sight;
 #[cfg(test)]
 mod tests;
 mod times;

@@ -2,10 +2,9 @@
 //! values, its cause, and the moment and the place at which it can be seen. It gives no advice.
 
 use windtunnel_captions::{harmed_stream, noun};
-use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::results::{Count, Downtime};
 use windtunnel_query::Entity;
-use windtunnel_query::format::spoken;
 use windtunnel_text::{count, grouped};
 
 use super::Scoreboard;
@@ -13,6 +12,7 @@ use super::findings::{CHANGED, Finding, Findings, ORIGINAL, have_unequal_electio
 use super::names::Names;
 use super::reading::{RowSubject, RowValue};
 use super::rows::ROWS;
+use super::sight::{Sight, sight};
 use super::wording::{Nouns, Rank, Wording};
 use crate::what_if::settled::SettledRun;
 
@@ -21,8 +21,6 @@ const ONLY_WAITS: &str = "Nothing that we count differs, apart from some seconds
 const ONLY_DETAILS: &str = "The totals are the same. Only details differ, which Numbers lists.";
 const CHANCE: &str = "The elections took different times, which is partly chance.";
 const PROGRAM_RUNS: &str = "A program is still running, so the counts can change.";
-/// The time after an event at which both runs are shown, so that the other run has had its answer too.
-const TIME_AFTER_EVENT: Span = Span::millis(300);
 
 /// The answer for two settled runs. Each array has the original first.
 #[derive(Debug)]
@@ -31,6 +29,8 @@ pub(in crate::what_if) struct Verdict {
     pub(in crate::what_if) sentence: String,
     /// Its cause, and the facts without which it would mislead.
     pub(in crate::what_if) details: Vec<String>,
+    /// True if the change does harm or stops something. Requests that fail after that need no mention.
+    pub(in crate::what_if) is_harmful: bool,
     pub(in crate::what_if) marks: Option<[Mark; 2]>,
     /// The things at which the difference can be seen.
     pub(in crate::what_if) marked: [Option<Entity>; 2],
@@ -58,15 +58,6 @@ pub enum MarkTone {
     Plain,
 }
 
-/// A moment of two runs.
-#[derive(Debug)]
-pub(in crate::what_if) struct Sight {
-    /// The moment in words: "Both runs just after the rejection".
-    pub(in crate::what_if) words: String,
-    /// For each run, the time, and a position at which it stops if that comes first.
-    pub(in crate::what_if) ends: [(Time, u64); 2],
-}
-
 impl Verdict {
     /// Compares two runs. `refusal` is the sentence for a changed configuration that the server rejects.
     pub(in crate::what_if) fn new(
@@ -84,6 +75,7 @@ impl Verdict {
             sentences.push(refusal);
         }
         let main = differences.first();
+        let sight = main.and_then(|finding| sight(finding, runs));
         if let Some(main) = main {
             sentences.push(writer.sentence(main));
             let mut details = [writer.cause(main), writer.trade_off(main, &differences)];
@@ -92,11 +84,16 @@ impl Verdict {
                 details.reverse();
             }
             sentences.extend(details.into_iter().flatten());
+            if let Some(stream) = sight.as_ref().and_then(|it| it.leaderless.as_ref()) {
+                let run = if main.worse == Some(CHANGED) { "With the change" } else { "As it ran" };
+                sentences
+                    .push(format!("{run}, {stream} has no working leader at the moment shown."));
+            }
         } else if sentences.is_empty() {
             sentences.push(without_finding(runs, scoreboard).to_owned());
-            if shared.is_none() && runs.into_iter().all(has_kept_each_message_once) {
-                sentences
-                    .push(format!("In both runs, no {} is lost or stored twice.", writer.noun));
+            let has_shared_loss = shared.as_ref().is_some_and(|it| it.rank == Rank::Loss);
+            if !has_shared_loss && runs.into_iter().all(has_lost_nothing) {
+                sentences.push(format!("No {} is lost in either run.", writer.noun));
             }
         }
         if let Some(shared) = &shared
@@ -115,9 +112,10 @@ impl Verdict {
         Self {
             sentence: sentences.remove(0),
             details: sentences,
+            is_harmful: main.is_some_and(|it| it.worse == Some(CHANGED) && it.rank <= Rank::Stop),
             marks: shown.map(|finding| [ORIGINAL, CHANGED].map(|run| writer.mark(finding, run))),
             marked: [ORIGINAL, CHANGED].map(|run| marked_entity(shown?, runs, run)),
-            sight: main.and_then(|finding| sight(finding, runs)),
+            sight,
         }
     }
 }
@@ -178,10 +176,16 @@ impl Writer<'_> {
         let other_run = Some(1 - main.worse?);
         // Times cannot be weighed against each other if the runs have done different amounts of work.
         let has_same_work = differences.iter().all(|it| it.rank != Rank::Work);
+        // A message that is lost is no longer left behind, which is no gain.
+        let is_overtaken = |it: &Finding| {
+            main.row.label == Count::Lost.label() && it.row.label == Count::LeftBehind.label()
+        };
         let is_weighty = |it: &Finding| {
             it.rank <= Rank::Work || (has_same_work && matches!(it.row.wording, Wording::Time(_)))
         };
-        let mut opposite = differences.iter().filter(|it| it.worse == other_run && is_weighty(it));
+        let mut opposite = differences
+            .iter()
+            .filter(|it| it.worse == other_run && is_weighty(it) && !is_overtaken(it));
         let first = opposite.next()?;
         let but =
             self.with_nouns(first, |words, nouns| words.sentence(&first.values, nouns, false));
@@ -214,10 +218,10 @@ const fn gap(finding: &Finding) -> u64 {
     finding.values[ORIGINAL].count().abs_diff(finding.values[CHANGED].count())
 }
 
-/// Returns whether a run has published messages, and has neither lost one nor stored one twice.
-fn has_kept_each_message_once(run: &SettledRun) -> bool {
-    let trouble = [Count::Lost, Count::LostButCopied, Count::Unreachable, Count::StoredTwice];
-    run.messages().next().is_some() && trouble.into_iter().all(|it| run.results.count(it) == 0)
+/// Returns whether a run has published messages, and none of them is lost or out of reach.
+fn has_lost_nothing(run: &SettledRun) -> bool {
+    let losses = [Count::Lost, Count::LostButCopied, Count::Unreachable];
+    run.messages().next().is_some() && losses.into_iter().all(|it| run.results.count(it) == 0)
 }
 
 /// Returns the word that fits all messages of both runs: "order", or else "message".
@@ -276,30 +280,4 @@ fn marked_entity(finding: &Finding, runs: [&SettledRun; 2], run: usize) -> Optio
         [only] => RowSubject::Stream(only.key()).entity(world),
         _ => None,
     }
-}
-
-/// Returns the moment at which a difference can be seen, unless that is the end. Harm stays in the picture,
-/// and only at the end has the better run recovered from the faults that both have had.
-fn sight(finding: &Finding, runs: [&SettledRun; 2]) -> Option<Sight> {
-    let worse = finding.worse?;
-    if let (Wording::Time(words), [RowValue::Time(original), RowValue::Time(changed)]) =
-        (finding.row.wording, &finding.values)
-    {
-        // Halfway between the two lengths, the wait is over in one run only.
-        let offset = Span(original.length.0.midpoint(changed.length.0));
-        let worse_from = [original, changed][worse].from?;
-        return Some(Sight {
-            words: format!("Both runs {} after {}", spoken(offset), words.beginning),
-            ends: [original, changed].map(|it| (it.from.unwrap_or(worse_from) + offset, u64::MAX)),
-        });
-    }
-    let event = finding.row.event?;
-    let point = (event.find)(runs[worse])?;
-    let mut ends = [(point.at + TIME_AFTER_EVENT, u64::MAX); 2];
-    // The next action may remove what there is to see.
-    let inputs = &runs[worse].source.run.inputs;
-    if let Some(next) = inputs.iter().find(|it| it.position >= point.position) {
-        ends[worse] = (ends[worse].0.min(next.at), next.position);
-    }
-    Some(Sight { words: format!("Both runs just after {}", event.words), ends })
 }
