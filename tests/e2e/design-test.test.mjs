@@ -2,7 +2,8 @@
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
-import { button, enter, open, openMenu, openTab, output, pause, visit } from "./support/page.mjs";
+import { button, enter, open, openMenu, openTab, output, pause } from "./support/page.mjs";
+import { started } from "./support/wait.mjs";
 
 const DESIGN = [
   "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults",
@@ -61,8 +62,10 @@ for (const viewport of [
       await button(await openMenu(page, "Faults"), "Test this design").click();
       await button(dialog, "Watch: us-east goes down").click();
       await expect(button(page, "All rows")).toBeVisible();
-      await visit(page, page.url());
-      await enter(page, "app ls");
+      await page.reload();
+      await started(page);
+      await enter(page, "topology");
+      await expect(output(page)).toContainText("cli-eu-west");
       await expect(output(page)).toContainText("fault cut eu-west us-east");
       await expect(output(page)).not.toContainText("test-us-east");
     });
