@@ -11,7 +11,10 @@ import { drawn, started } from "./support/wait.mjs";
 
 test.use({ viewport: { width: 1280, height: 720 } });
 
-/** In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. */
+/**
+ * In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. The long wait lets it
+ * win before n2 is back, however slow the frames are.
+ */
 const LOST_ORDERS = `fault partition n3 n1,n2 --silent
 sleep 10
 checkout> nats pub -J orders.new 'order 3'
@@ -24,7 +27,7 @@ fault heal n3 n1
 fault heal n3 n2
 sleep 2
 fault restart n1
-sleep 5
+sleep 30
 fault heal all
 sleep 15`;
 

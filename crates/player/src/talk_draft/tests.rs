@@ -12,7 +12,7 @@ use super::*;
 use crate::RandomUse;
 use crate::player::tests::support::*;
 
-/// In *Replicas*, these lines make n3 the leader although it lacks two acknowledged orders.
+/// In *Replicas*, these lines can make n3 the leader although it lacks two acknowledged orders.
 const LOST_ORDERS: &str = "fault partition n3 n1,n2 --silent
 sleep 10
 checkout> nats pub -J orders.new 'order 3'
@@ -56,10 +56,6 @@ fn paste(player: &mut Player, text: &str) {
     assert_eq!(player.waiting_commands(), 0);
 }
 
-fn lost(player: &Player) -> u64 {
-    player.world().results().count(Count::Lost)
-}
-
 /// Returns the commands of a draft's `run` and `fault` blocks, as lines of the console.
 fn commands_of(draft: &TalkDraft) -> Vec<String> {
     let lines: Vec<&str> = draft.text.lines().collect();
@@ -83,42 +79,33 @@ fn present(draft: &TalkDraft) -> Player {
     player
 }
 
+/// While the clock runs, each pasted line starts with a frame. So the length of a frame decides whether n2 or
+/// n3 is elected, and the talk must follow its run in both cases.
 #[test]
 fn a_pasted_failure_becomes_a_talk_with_the_same_ending_also_after_a_reload_and_from_a_link() {
-    let mut player = open_still_playground("replicas");
-    paste(&mut player, LOST_ORDERS);
-    let draft = faithful_draft(&player);
-    assert_eq!(lost(&player), 2);
+    let ending = |player: &Player| {
+        let world = player.world();
+        let leader = world.stream(US, "ORDERS").unwrap().leader().unwrap();
+        (world.results().count(Count::Lost), world.short_name(leader).to_owned())
+    };
     let typed: Vec<&str> = LOST_ORDERS.lines().filter(|it| !it.starts_with("sleep")).collect();
-    assert_eq!(commands_of(&draft), typed);
-    assert_contains(&draft.text, "draw: servers\nlook:\n  app checkout: cart\n");
-    assert_eq!(Review::new(&draft.text, Audience::Author).finish().findings, []);
-
-    let link = open_link(player.save(Limits::SAVED).at_place(None));
-    for draft in [draft, faithful_draft(&player.reloaded()), faithful_draft(&link)] {
-        let talk = present(&draft);
-        assert_eq!(lost(&talk), 2);
-        assert_eq!(
-            talk.world().stream(US, "ORDERS").unwrap().leader(),
-            talk.world().process("us-east/n3")
-        );
-    }
-}
-
-/// While the clock runs, each pasted line starts with a frame. So the length of a frame decides whether n3 is
-/// elected before n2 is back.
-#[test]
-fn a_talk_ends_a_race_as_its_run_did() {
-    let mut endings = BTreeSet::new();
+    let mut losses = BTreeSet::new();
     for frame_ms in [8.0, 16.7, 33.3, 100.0] {
         let mut player = open_playground("replicas");
         player.type_text(LOST_ORDERS);
         while player.tick(frame_ms) {}
-        assert_eq!(player.waiting_commands(), 0);
-        assert_eq!(lost(&present(&faithful_draft(&player))), lost(&player), "{frame_ms} ms");
-        endings.insert(lost(&player));
+        losses.insert(ending(&player).0);
+        let draft = faithful_draft(&player);
+        assert_eq!(commands_of(&draft), typed);
+        assert_contains(&draft.text, "draw: servers\nlook:\n  app checkout: cart\n");
+        assert_eq!(Review::new(&draft.text, Audience::Author).finish().findings, []);
+
+        let link = open_link(player.save(Limits::SAVED).at_place(None));
+        for draft in [draft, faithful_draft(&player.reloaded()), faithful_draft(&link)] {
+            assert_eq!(ending(&present(&draft)), ending(&player), "frames of {frame_ms} ms");
+        }
     }
-    assert_eq!(Vec::from_iter(endings), [0, 2]);
+    assert_eq!(Vec::from_iter(losses), [0, 2]);
 }
 
 #[test]
