@@ -8,7 +8,7 @@ use windtunnel_model::TextStyle;
 
 use super::cards::{self, CardGroup, name_order};
 use super::columns::{Column, ColumnRow, column_rows};
-use super::form::{Form, Stretch};
+use super::form::{BucketView, Form, Stretch};
 use super::slots::{AppSide, AppSlot, ClusterSlots, Framing, StreamSlot};
 use super::streams::{
     LINE_GAP, MAX_TOKEN_PITCH, StreamRowPlace, USUAL_KEYS, key_rows, name_room, with_keys_alone,
@@ -51,6 +51,8 @@ const FRAMELESS_BOTTOM_PADDING: f64 = 6.0;
 const TIGHT_SPOKE_WIDTH: f64 = 285.0;
 /// The height of the row of a key or object in a slim spoke, where it has two lines.
 const SLIM_KEY_ROW: f64 = 32.0;
+/// The width that the switch between a bucket's keys and its stream needs after the name.
+const SWITCH_ROOM: f64 = 124.0;
 /// The width of a hub from which the label of an arrow fits into the line with a stream's name.
 const WIDE_HUB_WIDTH: f64 = 600.0;
 /// The place of a hub's apps, as a fraction of its width: between the links of its last two spokes.
@@ -87,7 +89,7 @@ pub(super) struct Folded<'a> {
     head: f64,
     /// False if it has no place for its servers.
     has_servers: bool,
-    /// The number of regions directly above it. An arrow may come down from the middle of each.
+    /// The number of regions directly above it. An arrow may come down from each.
     regions_above: usize,
 }
 
@@ -306,10 +308,17 @@ impl<'a> Folded<'a> {
         if self.position == RegionRole::SlimSpoke {
             form.key_row = SLIM_KEY_ROW;
         }
+        // In one flow, the name says where a message goes, and so matters more than the switch.
+        if self.cluster.has_corridor
+            && form.bucket == BucketView::WithSwitch
+            && TextStyle::Name.width(&stream.name) + SWITCH_ROOM > width
+        {
+            form.bucket = BucketView::KeysOnly;
+        }
         form
     }
 
-    /// Returns whether its servers follow its name. At the right, they would block a spoke's link.
+    /// Returns whether its servers stand near its name. At the right, they would block a spoke's link.
     fn has_servers_at_left(&self) -> bool {
         self.position == RegionRole::Hub
             && self.cluster.has_corridor
@@ -330,7 +339,12 @@ impl<'a> Folded<'a> {
         let left = if is_wrapped {
             self.padding
         } else if self.has_servers_at_left() {
-            name_end(self.cluster) + cards::CARD_GAP
+            let after_name = name_end(self.cluster) + cards::CARD_GAP;
+            // The link of a narrow first spoke comes down there, so they stand between the first two links.
+            let spoke_width = self.width / self.regions_above.max(1) as f64;
+            let first_link = spoke_width - RegionRole::Spoke.link_inset(spoke_width);
+            let is_in_way = after_name + step * count as f64 + cards::CARD_GAP > first_link;
+            if is_in_way { after_name.max(spoke_width + cards::CARD_GAP) } else { after_name }
         } else {
             self.width - 6.0 - self.cluster.framing.button_width() - step * count as f64
         };
@@ -377,7 +391,8 @@ impl<'a> Folded<'a> {
         // On a phone, a card would reach the arrow that comes down in the middle.
         let left_half = REGION_PADDING..width / 2.0 - REGION_PADDING;
         let in_half = group(&left_half);
-        if regions_above == 1
+        if self.position == RegionRole::Free
+            && regions_above == 1
             && in_half.is_one_row()
             && in_half.bottom() == group(&full_width).bottom()
         {

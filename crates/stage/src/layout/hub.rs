@@ -5,12 +5,15 @@
 //! On a phone it also serves small worlds, whose spokes would otherwise stand below each other.
 //! It is also used for a copy between two spokes, and for a figure that plain rows would make too tall.
 //! A flow that is derived from the world gets it with any number of regions, and with gateways too.
+//! *All* gets it if its spokes would otherwise take several rows, so that no choice of *Show* moves a region.
 
 use windtunnel_engine::world::ClusterId;
 
 use super::folded::Folded;
 use super::form::{Form, Stretch};
-use super::regions::{LINKED_GAP, MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share};
+use super::regions::{
+    self, LINKED_GAP, MAX_PANELS_PER_ROW, MIN_PANEL_WIDTH, PAD, UNLINKED_GAP, share,
+};
 use super::{
     ClusterLayout, FIGURE_PAD, FlowView, Layout, MAX_SCALE, PASSAGE_HEIGHT, Rect, RegionRole,
     Slots, TIGHT_PADDING, VERTICAL_MARGIN, scales,
@@ -43,6 +46,13 @@ const HEIGHT_WITHOUT_LINKS: f64 = 290.0;
 pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Option<Layout> {
     let (hub, spokes) = hub_and_spokes(slots)?;
     let min_width = spokes.len() as f64 * (MIN_SPOKE_WIDTH + TIGHT_PADDING) + TIGHT_PADDING;
+    if slots.flow_view == FlowView::All {
+        let folded = vec![true; slots.clusters.len()];
+        let plain_rows = regions::rows(&slots.clusters, slots.tiers(), &folded, stage.w);
+        if plain_rows.len() <= 2 || stage.w < min_width {
+            return None;
+        }
+    }
     let scale = if !slots.is_figure() && (MIN_SCALE..1.0).contains(&(stage.w / min_width)) {
         stage.w / min_width
     } else {
@@ -52,7 +62,7 @@ pub(super) fn layout(slots: &Slots, stage: Rect, forms: &'static [Form]) -> Opti
         let window = Rect { w: stage.w / scale, h: stage.h / scale, ..stage };
         layout_in(slots, window, forms, hub, &spokes)
     };
-    if slots.flow_view != FlowView::One {
+    if slots.flow_view == FlowView::Off {
         return at_scale(scale);
     }
     // A derived flow may be large, so it is enlarged only as far as it stays in view.
@@ -69,7 +79,7 @@ fn layout_in(
 ) -> Option<Layout> {
     let clusters = &slots.clusters;
     let count = spokes.len() as f64;
-    let is_derived = slots.flow_view == FlowView::One;
+    let is_derived = slots.flow_view != FlowView::Off;
     let (margin, gap) = if slots.is_figure() {
         (FIGURE_PAD, TIGHT_PADDING)
     } else if window.w < TIGHT_STAGE_WIDTH {
@@ -108,7 +118,7 @@ fn layout_in(
     let room = room_beside(link);
     let rows = |form: &'static Form| {
         let spoke = |id: &ClusterId| Folded::new(&clusters[*id], spoke_width, form, position, 0);
-        let hub = Folded::new(&clusters[hub], hub_width, form, RegionRole::Hub, 0);
+        let hub = Folded::new(&clusters[hub], hub_width, form, RegionRole::Hub, spokes.len());
         [
             Row { regions: spokes.iter().map(spoke).collect(), width: spoke_width, gap },
             Row { regions: vec![hub], width: hub_width, gap },
@@ -159,13 +169,10 @@ fn shows_relay(slots: &Slots) -> bool {
 /// any rank.
 fn hub_and_spokes(slots: &Slots) -> Option<(ClusterId, Vec<ClusterId>)> {
     let mut tiers = slots.tiers();
-    if slots.flow_view == FlowView::One {
+    if slots.flow_view != FlowView::Off {
         let [spokes, hub] = &tiers[..] else { return None };
         let [hub] = hub[..] else { return None };
         return Some((hub, spokes.clone()));
-    }
-    if slots.flow_view == FlowView::All {
-        return None;
     }
     if shows_relay(slots) {
         let is_spoke = |id: &ClusterId| slots.clusters[*id].links.len() < 2;

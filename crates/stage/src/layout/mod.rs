@@ -234,7 +234,11 @@ impl Layout {
         let clusters = &slots.clusters;
         let stage = Rect::new(0.0, 0.0, hints.width.max(1.0), hints.height.max(1.0));
         let is_one_flow = slots.flow_view == FlowView::One;
-        let around_hub: &[Form] = if is_one_flow { &ONE_FLOW } else { &AROUND_HUB };
+        let around_hub: &[Form] = match slots.flow_view {
+            FlowView::Off => &AROUND_HUB,
+            FlowView::All => &WITH_COLLAPSED_STREAMS,
+            FlowView::One => &ONE_FLOW,
+        };
         if !folded.contains(&false)
             && let Some(layout) = hub::layout(slots, stage, around_hub)
         {

@@ -118,6 +118,13 @@ impl Router {
         !self.obstacles.iter().any(|obstacle| obstacle.overlaps(&line))
     }
 
+    /// Returns whether an earlier arrow begins or ends so near a point that another would merge with it.
+    pub(crate) fn has_end_near(&self, at: Point) -> bool {
+        let mut ends =
+            self.drawn.iter().flat_map(|path| path.first().into_iter().chain(path.last()));
+        ends.any(|end| end.distance(at) < ARROW_GAP)
+    }
+
     /// Returns the x nearest to `wanted` at which an arrow can run vertically from the box `from` to `to_y`.
     /// `walls` are further obstacles for this arrow.
     pub(crate) fn straight(

@@ -37,8 +37,10 @@ pub(super) fn draw(
     }
     let without_feeds = router.clone();
     stage.feeds = feeds::draw(cx, &mut router, &mut tracks, stage);
-    // *Show* has a better picture of each flow than arrows around the streams would be.
-    if cx.flow_view == FlowView::All && stage.feeds.iter().any(|it| is_at_edge(stage, &it.path)) {
+    // *Show* has a better picture of each flow than arrows that go around the streams, or merge on a link.
+    if cx.flow_view == FlowView::All
+        && (stage.has_hub || stage.feeds.iter().any(|it| is_at_edge(stage, &it.path)))
+    {
         stage.feeds.clear();
         router = without_feeds;
     }

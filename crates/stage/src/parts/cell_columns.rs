@@ -231,6 +231,16 @@ impl Cards<'_> {
             let older = OlderPart { seqs: family.oldest..=family.end, kept: &Vec::from_iter(kept) };
             let bare = if is_tall { BareCells::None } else { BareCells::Within(0.0) };
             row = older.before(room - CELL_GAP, |width| newest(width, bare, roomy, at_limit));
+            // If "older" leaves no card its words, the numbers of all messages say more.
+            if row.last().is_some_and(|piece| piece.kind == PieceKind::ShortenedCard) {
+                let numbers = self.newest(room - CELL_GAP, BareCells::Within(0.0), &gaps, &|seq| {
+                    let widths = self.widths(seq, 0.0, 0.0);
+                    Widths { detailed: widths.detailed.map(|_| f64::INFINITY), ..widths }
+                });
+                if is_whole(&numbers) {
+                    row = numbers;
+                }
+            }
         }
         widen(&mut row, room);
         row

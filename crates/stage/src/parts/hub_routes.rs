@@ -118,6 +118,7 @@ pub(super) fn straight_down(
     let near_middle = frame.centre().x.min(right - MARGIN).max(left + MARGIN).min(right);
     let start = |x: f64| Point::new(x, from.bottom());
     let is_free = |x: &f64| router.is_clear(start(*x), Point::new(*x, place.with_title().y));
-    let x = [near_middle, right].into_iter().find(is_free)?;
+    let free = [near_middle, right].into_iter().filter(is_free);
+    let x = free.min_by_key(|x| router.has_end_near(Point::new(*x, frame.y)))?;
     Some(router.add(&[start(x), Point::new(x, frame.y)]))
 }

@@ -39,6 +39,14 @@ fn built(lines: &[&str]) -> World {
     world
 }
 
+/// Returns a player of the design that a script builds in *Empty cluster*.
+fn scripted(script: &str) -> Player {
+    let lines = script.lines().filter(|line| !line.starts_with('#'));
+    let mut player = Player::new(built(&Vec::from_iter(lines)));
+    resized(&mut player, BESIDE_CONSOLE);
+    player
+}
+
 /// Returns the label of the choice that *Show* has; none without *Show*.
 fn shown(player: &mut Player) -> Option<String> {
     let choices = player.view_model().flow_choices?;
@@ -74,6 +82,25 @@ fn merged_arrows(stage: &Stage) -> Vec<String> {
             };
             if one.path.legs().any(covers) {
                 found.push(format!("{} covers {}", one.a11y, other.a11y));
+            }
+        }
+    }
+    found
+}
+
+/// Returns the streams at which the arrows of two apps meet.
+fn merged_app_arrows(stage: &Stage) -> Vec<String> {
+    let mut found = Vec::new();
+    for (n, one) in stage.arrows.iter().enumerate() {
+        for other in &stage.arrows[..n] {
+            if one.stream == other.stream
+                && [0.0, 1.0].iter().any(|a| {
+                    [0.0, 1.0]
+                        .iter()
+                        .any(|b| one.path.point(*a).distance(other.path.point(*b)) < 6.0)
+                })
+            {
+                found.push(format!("two apps share an arrow's end at {:?}", one.stream));
             }
         }
     }
@@ -117,6 +144,9 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
         link.path = Path::Legs(Vec::new());
     }
     found.extend([covered_labels(&beside_links), merged_arrows(stage)].concat());
+    let names = stage.stream_rows.iter().map(|row| &row.name.text);
+    found.extend(names.filter(|it| it.contains('…')).map(|it| format!("{it} is cut short")));
+    found.extend(merged_app_arrows(stage));
     if flow.streams.len() <= MAX_FITTING && stage.bounds != stage.window {
         found.push(format!("it needs {:?}", stage.bounds));
     }
@@ -167,6 +197,8 @@ fn look_at_all(player: &mut Player, case: &str) -> Vec<String> {
         player.dispatch(PlayerCommand::Select(Some(stream_in(first.cluster, &first.name))));
         let stage = player.stage();
         dump(&player.view_model(), &format!("{case}-{}-All", size.0), 0); // DUMP
+        let flaws = [illegible(&player.view_model()), crossings(&stage)].concat();
+        found.extend(flaws.iter().map(|it| format!("{case}, All at {size:?}: {it}")));
         player.dispatch(PlayerCommand::Select(None));
         assert!(!stage.feeds.iter().any(|it| is_at_edge(&stage, &it.path)), "{case}");
         let copies: usize = world.streams().iter().map(|it| it.origins().count()).sum();
@@ -303,9 +335,7 @@ fn each_flow_of_an_ordinary_design_is_drawn_in_full() {
 
 #[test]
 fn each_flow_of_a_shop_in_three_regions_is_drawn_in_full() {
-    let lines = include_str!("three-regions.sh").lines().filter(|line| !line.starts_with('#'));
-    let mut player = Player::new(built(&Vec::from_iter(lines)));
-    resized(&mut player, BESIDE_CONSOLE);
+    let mut player = scripted(include_str!("three-regions.sh"));
     assert_no_findings(look_at_all(&mut player, "shop"));
     show(&mut player, "ORDERS_EU");
     resized(&mut player, BESIDE_CONSOLE);
@@ -313,6 +343,28 @@ fn each_flow_of_a_shop_in_three_regions_is_drawn_in_full() {
     player.wait(1);
     assert!(!player.view_model().motion.countdowns.is_empty(), "the timer of an old message");
 }
+
+#[test]
+fn each_flow_of_a_shop_in_five_regions_is_drawn_in_full() {
+    let mut player = scripted(include_str!("five-regions.sh"));
+    assert_no_findings(look_at_all(&mut player, "five"));
+    show(&mut player, "ORDERS_US");
+    let stage = resized(&mut player, BESIDE_CONSOLE).stage;
+    assert!(stage.feeds.iter().all(|it| it.path.legs().count() == 1), "the servers are in no way");
+    let mirror = stage.stream_rows.iter().find(|it| it.name.text == "ORDERS_DR").unwrap();
+    assert_eq!(mirror.cells.len(), 3, "a narrow row has room for three numbers");
+}
+
+#[test]
+fn all_draws_no_arrow_from_an_app_into_a_mirror() {
+    let mut player = own_design();
+    show(&mut player, "All");
+    let stage = resized(&mut player, (1123.0, 701.0)).stage;
+    let written = Vec::from_iter(stage.arrows.iter().map(|it| it.stream.clone()));
+    assert_eq!(written, [stream_in(US, "JOBS")]);
+}
+
+#[test] #[rustfmt::skip] fn dump_gateways() { let mut lines = Vec::new(); for r in ["eu-west", "ap-south", "sa-east"] { lines.push(format!("region add {r} --link gateway --to us-east -f")); lines.push("sleep 15".into()); } for s in ["A", "B", "C"] { lines.push(format!("nats stream add {s} --subjects {s} --cluster us-east --defaults")); for (n, r) in ["eu-west", "ap-south", "sa-east"].iter().enumerate() { lines.push(format!("nats stream add {s}{n} --mirror {s} --cluster {r} --defaults")); } lines.push(format!("nats pub -J {s} x")); } let mut player = scripted(&lines.join("\n")); for size in [BESIDE_CONSOLE, BESIDE_CONTROLS] { for flow in ["A", "All"] { show(&mut player, flow); dump(&resized(&mut player, size), &format!("gw-{}-{flow}", size.0), 0); } } } // DUMP
 
 #[test]
 fn the_only_flow_of_many_regions_is_drawn_in_full_without_show() {
