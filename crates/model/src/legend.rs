@@ -133,7 +133,7 @@ impl Sign {
             Self::Old => {
                 ("old value or meta", "an earlier value of a key, or an object's metadata")
             }
-            Self::Marker => ("marker", "the key was deleted or has expired"),
+            Self::Marker => ("marker", "the key was deleted or purged, or has expired"),
             Self::Orphan => ("orphaned chunk", "belongs to no object"),
             Self::Lost => ("rejected update", "the key had changed"),
         }

@@ -27,6 +27,8 @@ pub struct Packet {
     pub sent: EventId,
     /// Its class of traffic.
     pub class: Class,
+    /// True if it is delivered like a message, but answers a request: a direct get, or a pull that has ended.
+    pub is_reply: bool,
     /// The colour of its message, or else of its class.
     pub tone: Tone,
     /// Its centre, in stage coordinates.
@@ -51,6 +53,13 @@ pub struct Packet {
     pub to: ProcId,
     /// True if it is selected or under the pointer.
     pub highlighted: bool,
+}
+
+impl Packet {
+    /// Returns the class whose words describe it.
+    pub const fn described_as(&self) -> Class {
+        if self.is_reply { Class::ControlReply } else { self.class }
+    }
 }
 
 /// The mark of a recent event: a ring that widens and fades.

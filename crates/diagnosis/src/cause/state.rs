@@ -30,7 +30,7 @@ pub const PASSED: &str = "passed";
 /// A message that its reader wanted, and will never get.
 pub const MISSED: &str = "missed";
 /// A message that was stored since the last flush.
-pub const UNFLUSHED: &str = "not yet on disk";
+pub const UNFLUSHED: &str = "not on disk";
 /// A stream or consumer without a leader.
 pub const NO_LEADER: &str = "no leader";
 /// A server that cannot reach a majority, or an app that cannot reach a working server.

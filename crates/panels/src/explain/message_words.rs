@@ -59,7 +59,7 @@ pub(super) fn describe_cell(
             "of one upload"
         };
         let mut sentences = vec![format!("This range has chunks {what}.")];
-        sentences.extend(is_unreachable.then(|| unreachable(Extent::All, false)));
+        sentences.extend(is_unreachable.then(|| unreachable(false)));
         return sentences;
     }
     let mut sentences = Vec::new();
@@ -84,7 +84,7 @@ pub(super) fn describe_cell(
         );
     }
     if is_unreachable {
-        sentences.push(unreachable(Extent::One, cell.facts.server.is_some()));
+        sentences.push(unreachable(cell.facts.server.is_some()));
     } else if let Some(limit) = lifetime {
         sentences.push(format!("It expires when it reaches the {}.", removal::limit_name(*limit)));
     }
@@ -99,7 +99,7 @@ pub(super) fn describe_bar(bar: &Bar, is_unreachable: bool, is_replica: bool) ->
     };
     let mut sentences = vec![state(bar.kind, extent)];
     sentences.extend(bar.harm.map(|harm| format!("{}: {}.", subject(extent).0, harm.state())));
-    sentences.extend(is_unreachable.then(|| unreachable(extent, is_replica)));
+    sentences.extend(is_unreachable.then(|| unreachable(is_replica)));
     sentences
 }
 
@@ -115,7 +115,8 @@ fn contents(cell: &Cell) -> Option<String> {
     Some(match (SubjectKind::parse(subject), &cell.facts.value) {
         (Some(SubjectKind::Key { key, .. }), Some(value)) => {
             let which = match cell.kind {
-                CellKind::Current => "the current value",
+                // The origin of a mirror may have a later one.
+                CellKind::Current => "this bucket's current value",
                 CellKind::Old => "an earlier value",
                 _ => "a value",
             };
@@ -123,7 +124,7 @@ fn contents(cell: &Cell) -> Option<String> {
             format!("It is {which} of the key `{key}`{value}.")
         }
         (Some(SubjectKind::Key { key, .. }), None) => {
-            format!("It is a marker: the key `{key}` was deleted or has expired.")
+            format!("It is a marker: the key `{key}` was deleted or purged, or has expired.")
         }
         (Some(SubjectKind::Meta { object, .. }), _) => format!("It is the metadata for {object}."),
         (Some(SubjectKind::Chunk { .. }), _) => "It is a chunk of an upload.".to_owned(),
@@ -162,12 +163,8 @@ fn state(kind: CellKind, extent: Extent) -> String {
     format!("{subject} {is} {state}.")
 }
 
-fn unreachable(extent: Extent, is_replica: bool) -> String {
-    if is_replica {
-        return "This server is down.".to_owned();
-    }
-    format!(
-        "Only servers that are down have {}.",
-        if extent == Extent::One { "it" } else { "them" }
-    )
+/// Returns the sentence for messages on dead servers. A mirror may still have them.
+fn unreachable(is_replica: bool) -> String {
+    if is_replica { "This server is down." } else { "All servers of this stream are down." }
+        .to_owned()
 }

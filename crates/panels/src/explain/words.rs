@@ -80,7 +80,7 @@ impl Explainer<'_> {
                 let text = if packet.held {
                     "A blocked link holds it back."
                 } else {
-                    packet.class.sentence()
+                    packet.described_as().sentence()
                 };
                 (capitalized(&packet_name(self.stage, packet)), vec![text.to_owned()])
             }
@@ -160,7 +160,7 @@ pub(super) fn packet_name(stage: &Stage, packet: &Packet) -> String {
         [Some(from), Some(to)] if from != to => [Some(from), Some(to)],
         _ => [packet.from, packet.to].map(|it| drawn_name(stage, it)),
     };
-    let mut name = packet.class.noun().to_owned();
+    let mut name = packet.described_as().noun().to_owned();
     for (preposition, end) in ["from", "to"].into_iter().zip(ends) {
         name.extend(end.map(|end| format!(" {preposition} {end}")));
     }

@@ -312,7 +312,9 @@ fn fault_plate(rect: Rect, mut others: impl Iterator<Item = Rect>, text: &str) -
     if rect.h > TWO_LINE_CARD_HEIGHT {
         // The lower edge of a tall card is at the edge of the region, which leaves no room there.
         let above = at(rect.y - 2.0);
-        return above.moved(Point::new((rect.w - above.rect.w) / 2.0 - 6.0, 0.0));
+        // A figure may begin right above the card.
+        let down = (1.0 - above.rect.y).max(0.0);
+        return above.moved(Point::new((rect.w - above.rect.w) / 2.0 - 6.0, down));
     }
     let below = at(rect.bottom() + 5.0);
     let is_covered = others.any(|other| other != rect && other.overlaps(&below.rect));

@@ -194,6 +194,7 @@ pub fn packets(
             Vec::new()
         });
         packets.push(Packet {
+            is_reply: plain_traffic::is_delivered_reply(&sent, flight.class),
             sent: flight.sent,
             class: flight.class,
             tone,

@@ -58,6 +58,13 @@ fn is_failure(reply: &Message) -> bool {
     is_error(reply) || reply.status().is_some_and(|(code, _)| code == NO_RESPONDERS)
 }
 
+/// Returns whether a frame in the class of deliveries answers a request. A consumer's deliveries keep the
+/// subjects of their messages.
+pub(super) fn is_delivered_reply(sent: &SentFrame<'_>, class: Class) -> bool {
+    class == Class::Deliver
+        && sent.frame.message().is_some_and(|it| inbox_owner(&it.subject).is_some())
+}
+
 /// Returns the request of an app that a frame answers.
 fn request_of<'a>(names: Names<'a>, reply: &SentFrame<'_>) -> Option<&'a Message> {
     causes(names, reply.event.id).take(MAX_CAUSES).find_map(|cause| match &cause.kind {

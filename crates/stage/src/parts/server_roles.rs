@@ -91,11 +91,13 @@ pub(super) fn add(
     // a count would seem to have everything on disk.
     let is_partly_flushed =
         |it: &Replica<'_>| (1..last_seq(it.stream)).contains(&unsynced(world, it));
+    let mut unflushed = None;
     if let Some(replica) = replica
         && let messages @ 1.. = unsynced(world, replica)
         && stream.is_some_and(|it| it.replicas.iter().any(is_partly_flushed))
     {
         let text = format!("{} {UNFLUSHED}", grouped(messages));
+        unflushed = Some(text.clone());
         details.push(Detail { text, tone: Tone::Faint });
     }
 
@@ -110,7 +112,7 @@ pub(super) fn add(
         stream.zip(replica).map(|(stream, replica)| describe(stream, replica, &diverged));
     ServerRole {
         names_faults: faults.iter().all(is_named),
-        details: untold_role.into_iter().chain(reach).chain(contents).collect(),
+        details: untold_role.into_iter().chain(reach).chain(contents).chain(unflushed).collect(),
     }
 }
 

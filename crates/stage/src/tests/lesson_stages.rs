@@ -277,7 +277,7 @@ fn messages_in_memory_unreachable_ones_and_lost_ones_differ() {
     }
     seen.dedup();
     let lost = ["uuuuxxx ", "....xxx "];
-    assert_eq!(seen, [[".... ", "....mmm 3 messages not yet on disk"], lost].concat());
+    assert_eq!(seen, [[".... ", "....mmm 3 messages not on disk"], lost].concat());
 }
 
 #[test]

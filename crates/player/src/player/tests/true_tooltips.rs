@@ -1,6 +1,8 @@
 //! Holds each tooltip against its part, and the part's facts against the world: in figures, playgrounds and
 //! random designs, after random presses and faults.
 
+use std::collections::BTreeSet;
+
 use windtunnel_engine::kernel::{ProcId, ProcState, Rng};
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{Bar, Cell, CellKind, Explanation, LinkLineKind, Rect};
@@ -19,7 +21,9 @@ use super::*;
 const ACTIONS: usize = 5;
 /// The screen times between two looks after an action, in milliseconds.
 const LOOKS: [usize; 3] = [300, 900, 2_500];
+/// The widths of a figure, in pixels.
 const PHONE: f64 = 358.0;
+const WIDE: f64 = 640.0;
 
 /// The tooltips of one picture.
 struct Check<'a> {
@@ -55,14 +59,14 @@ impl Check<'_> {
             let own = windtunnel_text::escaped(&stored.payload, 48);
             self.require(*value == own && says(value), "it has its value", &words);
             let is_last = replica.stream.store().last_of(&stored.subject).unwrap().seq == cell.seq;
-            let is_wrong = says(if is_last { "an earlier value" } else { "the current value" });
+            let is_wrong = says(if is_last { "an earlier value" } else { "current value" });
             self.require(!is_wrong, "it is current", &words);
         }
         let server = self.world.short_name(replica.server);
         let names_server = says(&format!(" on {server}")) || says(&format!("log of {server}"));
         self.require(!has_own_row || names_server, "it names its server", &words);
         let is_down = replica.state == ProcState::Down && cell.kind.is_held();
-        self.require((says("is down.") || says("are down have")) == is_down, "it is down", &words);
+        self.require((says("is down.") || says("are down.")) == is_down, "it is down", &words);
         self.require(cell.harm.is_none_or(|it| says(it.state())), "it names its harm", &words);
     }
 
@@ -214,7 +218,7 @@ impl Sweep {
     fn visit(&mut self, file: &str, seed: u64) {
         let mut visitor = Visitor::in_file(file, seed);
         if file.starts_with("figures/") {
-            let width = if visitor.below(2) == 0 { PHONE } else { 640.0 };
+            let width = if visitor.below(2) == 0 { PHONE } else { WIDE };
             let height = visitor.player.figure_height(width);
             draw(&mut visitor.player, width, height);
         } else if visitor.below(2) == 0 {
@@ -344,6 +348,67 @@ fn a_renamed_subject_is_shown_on_a_phone() {
         let cells = player.stream_row("GLOBAL").cells;
         assert!(words_on(cells.last().unwrap()).contains(&subject), "{cells:?}");
     }
+}
+
+/// Plays a press, and returns each tooltip that it has shown on the way.
+fn tooltips_after(player: &mut Player, control: &str) -> BTreeSet<String> {
+    press(player, control, &[]);
+    let mut all = BTreeSet::new();
+    for _ in 0..150 {
+        player.tick(100.0);
+        assert_eq!(check(player).1, [""; 0]);
+        let model = player.view_model();
+        all.extend(player.explanations(&model).iter().map(Explanation::spoken));
+    }
+    all
+}
+
+#[test]
+fn a_leader_that_has_lost_orders_claims_only_what_it_has() {
+    let mut player = on_phone("replicas-flush");
+    let unflushed = player.stream_row("ORDERS").replicas[0].cells.clone();
+    assert_eq!(unflushed.iter().filter(|it| it.kind == CellKind::Unflushed).count(), 2);
+    let all = tooltips_after(&mut player, "Cut all power");
+    for words in ["leader of ORDERS, its replica is at sequence 2.", "This server is down."] {
+        assert!(all.iter().any(|it| it.ends_with(words)), "{all:#?}");
+    }
+}
+
+#[test]
+fn an_ack_from_an_app_without_a_card_names_no_app() {
+    let mut player = open_figure("work-queue-crash");
+    let height = player.figure_height(WIDE);
+    draw(&mut player, WIDE, height);
+    let model = player.view_model();
+    let all = player.explanations(&model);
+    let tick = all.iter().find(|it| it.title.starts_with("Message 1, for")).unwrap();
+    assert_eq!(tick.text, "Acknowledged.");
+}
+
+#[test]
+fn the_answer_to_a_direct_get_is_called_a_reply() {
+    let all = tooltips_after(&mut on_phone("key-value-stale"), "Raise the price");
+    assert!(all.iter().any(|it| it.starts_with("Reply from n1 to product-page")), "{all:#?}");
+    assert!(!all.iter().any(|it| it.starts_with("Delivery")), "{all:#?}");
+}
+
+#[test]
+fn an_app_that_crashes_during_its_upload_is_marked_inside_the_picture() {
+    let mut player = on_phone("objects-broken");
+    tooltips_after(&mut player, "Upload and crash");
+    let stage = player.stage();
+    let admin = stage.apps.iter().find(|it| it.name.text == "admin").unwrap();
+    assert_eq!(admin.state, ProcState::Down);
+    assert!(stage.bounds.contains(&admin.mark.as_ref().unwrap().rect), "{admin:?}");
+}
+
+#[test]
+fn the_links_to_a_dead_region_are_down() {
+    let mut world = playground_world("empty-regions");
+    type_lines(&mut world, &["region add ap-south", "sleep 5", "fault dark us-east"]);
+    let stage = Player::new(world).stage();
+    let labels = stage.links.iter().flat_map(|it| &it.pill).map(|it| it.label.text.as_str());
+    assert_eq!(Vec::from_iter(labels), ["down", "down"]);
 }
 
 #[test]
