@@ -1,15 +1,14 @@
 // The official client libraries, unmodified, under the names by which programs import them.
-// `kv` and `obj` ask for older copies of the other two, whose errors would fail `instanceof`. The `overrides`
-// in package.json give them ours.
 
-import * as jetstream from "@nats-io/jetstream";
-import * as kv from "@nats-io/kv";
-import * as core from "@nats-io/nats-core";
-import * as obj from "@nats-io/obj";
 import * as older from "nats.ws";
+import current from "./current-client.cjs";
+
+/** @import { NatsConnection } from "@nats-io/nats-core" */
 
 /** @typedef {{ servers?: string | string[], port?: number, tls?: unknown }} TcpOptions */
 /** @typedef {Pick<older.NatsConnection, "jetstream" | "jetstreamManager">} OlderMethods */
+
+const { core, jetstream, kv, obj } = current;
 
 const DEFAULT_PORT = 4222;
 /** The options of a manager that sends no request of its own, which the user's code would not explain. */
@@ -37,7 +36,29 @@ function likeTcp(connect) {
   };
 }
 
-const transport = { ...core, connect: likeTcp(core.wsconnect) };
+/**
+ * Connects with the current client. Over TCP it says "connection refused" if no server listens, but over a
+ * WebSocket only "connection closed".
+ * @param {{ servers: string[] }} options
+ */
+async function connectCurrent(options) {
+  let isRefused = false;
+  /** @param {string} url */
+  async function wsFactory(url) {
+    isRefused = false;
+    const socket = new WebSocket(url);
+    socket.addEventListener("error", () => (isRefused = true));
+    return { socket, encrypted: false };
+  }
+
+  try {
+    return await core.wsconnect({ ...options, wsFactory });
+  } catch (error) {
+    throw isRefused ? new core.ConnectionError("connection refused") : error;
+  }
+}
+
+const transport = { ...core, connect: likeTcp(connectCurrent) };
 /** Version 2 of the client, which most tutorials use. `nats` and `nats.ws` differ only in their transport. */
 const version2 = { ...older, connect: likeTcp(older.connect) };
 
@@ -60,8 +81,8 @@ export const USUAL_IMPORTS = { ...version2, ...transport, ...jetstream, ...kv, .
 export const PROVIDERS = {
   /** @param {boolean} isOlder */
   nc: (isOlder) => (isOlder ? version2 : transport).connect(),
-  /** @param {core.NatsConnection & Partial<OlderMethods>} nc */
+  /** @param {NatsConnection & Partial<OlderMethods>} nc */
   js: (nc) => nc.jetstream?.() ?? jetstream.jetstream(nc),
-  /** @param {core.NatsConnection & Partial<OlderMethods>} nc */
+  /** @param {NatsConnection & Partial<OlderMethods>} nc */
   jsm: (nc) => nc.jetstreamManager?.(NO_CHECK) ?? jetstream.jetstreamManager(nc, NO_CHECK),
 };
