@@ -96,7 +96,8 @@ test("by default, only all lessons complete a package, and its score is their av
   await start(frame);
   await learn(frame, { choice: 2 });
   await expect(launch().getByRole("status")).toHaveText("1 of 2 completed");
-  expect(await accessibilityFindings(page)).toEqual([]);
+  await expect(button(launch(), "Next lesson")).toBeInViewport();
+  expect(await accessibilityFindings(launch())).toEqual([]);
   const half = await leave(page);
   expect([half.core.lesson_status, half.core.score.raw, half.core.exit]).toEqual([
     "incomplete",
