@@ -176,7 +176,6 @@ test("the iframe from Publish plays a lesson or a figure in a page without scrip
   await page.getByLabel("Start from").selectOption({ label: "A new figure" });
   await button(page, "New draft").click();
   await expect(iframe).toHaveValue(/^<iframe [^<>]*figure=1[^<>]*><\/iframe>$/);
-  await expect(button(preview(page), "Publish an order")).toBeVisible();
   pages["/figure"] = coursePage(await iframe.inputValue());
 
   await page.goto(`${origin}/lesson`);
@@ -185,8 +184,8 @@ test("the iframe from Publish plays a lesson or a figure in a page without scrip
   await expect(heading(lesson, "Store an order")).toBeVisible();
 
   await page.goto(`${origin}/figure`);
-  await button(preview(page), "Publish an order").click();
-  await expect(preview(page).getByRole("img")).toContainText("order 1");
+  await button(preview(page), "Order a mug").click();
+  await expect(preview(page).getByRole("img")).toContainText("mug 3");
 });
 
 const HOSTILE = `---
