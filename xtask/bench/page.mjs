@@ -8,67 +8,13 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { deflateRawSync, gzipSync, inflateRawSync } from "node:zlib";
-import { hideServiceWorkers, launch } from "../../tests/e2e/support/browser.mjs";
+import { gzipSync } from "node:zlib";
+import { launch } from "../../tests/e2e/support/browser.mjs";
 import { DIST, startHost } from "../../tests/e2e/support/host.mjs";
-import { pause } from "../../tests/e2e/support/page.mjs";
-import { started } from "../../tests/e2e/support/wait.mjs";
+import { linkToLecture, open, openBusy, rest, STEPS_PER_MINUTE, until, WHOLE_PICTURE } from "./metered.mjs";
 
-/** The largest playground, with the choice and the button that make it busy. */
-const WHOLE_PICTURE = { address: "playground-whole-picture.html", choice: "All", button: /^Open .* shops/ };
 /** The frames before a measurement, in which the browser compiles the hot code, and those of one. */
 const [WARM_UP, FRAMES] = [180, 420];
-/** The steps of the engine in about an hour of that playground. */
-const HOUR = 1_275_000;
-
-/** Runs in the page before its own scripts: sets its clock by frames, and finds the module's memory. */
-function instrument() {
-  globalThis.bench = { frames: 0, last: Date.now() };
-  const request = requestAnimationFrame.bind(globalThis);
-  let stamp;
-  globalThis.requestAnimationFrame = (callback) =>
-    request((now) => {
-      if (now !== stamp) bench.frames += 1;
-      [stamp, bench.last] = [now, Date.now()];
-      callback(performance.now());
-    });
-  performance.now = () => (bench.frames * 1000) / 60;
-  const instantiate = WebAssembly.instantiateStreaming;
-  WebAssembly.instantiateStreaming = async (...args) => {
-    const result = await instantiate(...args);
-    bench.memory = result.instance.exports.memory;
-    return result;
-  };
-}
-
-/** Opens the page. `metrics` returns Chromium's counters, and the number of frames that the page drew. */
-async function open(address) {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
-  await context.addInitScript(instrument);
-  await context.addInitScript(hideServiceWorkers);
-  const page = await context.newPage();
-  page.setDefaultTimeout(600_000);
-  page.on("pageerror", (error) => {
-    throw error;
-  });
-  const devtools = await context.newCDPSession(page);
-  await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
-  await page.goto(address);
-  await started(page);
-  async function metrics() {
-    const [{ metrics }, frames] = await Promise.all([
-      devtools.send("Performance.getMetrics"),
-      page.evaluate(() => bench.frames),
-    ]);
-    return { frames, ...Object.fromEntries(metrics.map(({ name, value }) => [name, value])) };
-  }
-  return { page, metrics, close: () => context.close() };
-}
-
-const until = (page, condition, value) => page.waitForFunction(condition, value, { polling: 250 });
-/** Waits until the page has no work, and asks for no more frames. */
-const rest = (page) =>
-  until(page, () => !document.querySelector("[data-busy]") && Date.now() - bench.last > 2000);
 
 async function play(page, pace) {
   if (pace) await page.getByTestId("pace").selectOption(pace);
@@ -111,16 +57,8 @@ const PAGES = [
   { what: "of The whole picture, shops open", ...WHOLE_PICTURE },
 ];
 
-/** Opens a page, and makes it busy. */
-async function openBusy({ address, choice, button }, { url }) {
-  const opened = await open(url + address);
-  if (choice) await opened.page.getByRole("radio", { name: choice, exact: true }).check();
-  if (button) await opened.page.getByRole("button", { name: button }).click();
-  return opened;
-}
-
 async function framesOf(one, site) {
-  const opened = await openBusy(one, site);
+  const opened = await openBusy(browser, site, one);
   const total = await measureFrames(one.what, opened);
   await opened.close();
   return total;
@@ -137,30 +75,13 @@ async function frames() {
   if (earlier) await earlier.stop();
 }
 
-/** Returns a link to The whole picture, an hour after its shops have opened. */
-async function linkToHour() {
-  const { page, close } = await openBusy(WHOLE_PICTURE, host);
-  await page.getByRole("button", { name: /^Close .* shops/ }).waitFor();
-  await pause(page);
-  await page.getByRole("button", { name: "Share" }).click();
-  const [, address, body] = /^(.*#s=\d+\.)(.*)$/.exec(await page.getByTestId("share-link").inputValue());
-  await close();
-  // An empty digest is not compared with the world.
-  const run = { ...JSON.parse(inflateRawSync(Buffer.from(body, "base64url"))), p: { p: HOUR }, r: "" };
-  return address + deflateRawSync(JSON.stringify(run)).toString("base64url");
-}
-
 /** Opens a run of an hour: that takes the same steps as playing it, and keeps the same. */
 async function hour() {
-  const opened = await open(await linkToHour());
-  const { page, metrics } = opened;
-  async function memory(when) {
-    const module = await page.evaluate(() => bench.memory.buffer.byteLength);
-    const bytes = module + (await metrics()).JSHeapTotalSize;
-    console.log(`memory ${when}: ${Math.round(bytes / 1e6)} MB`);
-  }
+  const opened = await open(browser, await linkToLecture(browser, host, 60));
+  const { page, metrics, megabytes } = opened;
+  const memory = async (when) => console.log(`memory ${when}: ${Math.round(await megabytes())} MB`);
   await rest(page);
-  const speed = Math.round(HOUR / (await metrics()).ScriptDuration / 1000);
+  const speed = Math.round((60 * STEPS_PER_MINUTE) / (await metrics()).ScriptDuration / 1000);
   const clock = async () => (await page.getByTestId("clock").innerText()).replace(/\s/g, "");
   console.log(`the engine, with history and hops: ${speed},000 steps/s, up to ${await clock()}`);
   await memory("after an hour");

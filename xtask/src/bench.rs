@@ -26,6 +26,9 @@ pub(crate) struct BenchArgs {
     /// Try to freeze the built page: the longest task and the peak memory of each try
     #[arg(long)]
     overload: bool,
+    /// Use each feature of the built page at a usual size and at ten times that: time, memory and ratio
+    #[arg(long)]
+    scaling: bool,
     /// Load the built page on slow 4G: bytes, and the times until it can be read and used
     #[arg(long)]
     loading: bool,
@@ -51,6 +54,8 @@ pub(crate) fn run(sh: &Shell, args: &BenchArgs) -> Result<()> {
         bench_built_page(sh, "page.mjs")
     } else if args.overload {
         bench_built_page(sh, "overload.mjs")
+    } else if args.scaling {
+        bench_built_page(sh, "scaling.mjs")
     } else if args.loading {
         bench_built_page(sh, "loading.mjs")
     } else if args.programs {
