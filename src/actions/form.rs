@@ -252,7 +252,7 @@ fn server_error(player: PlayerHandle, answer: Option<Output>) -> impl IntoView {
             _ => {}
         }
     }
-    let last_entry = player.console_lines().pop().map(|(entry, _)| entry);
+    let last_entry = player.latest_console_lines(1).1.pop().map(|(entry, _)| entry);
     let position = last_entry.as_ref().map(|entry| entry.position);
     let diagnosis = Memo::new(move |_| {
         let found = player.console_diagnosis().filter(|(of, _)| Some(*of) == position);

@@ -3,13 +3,17 @@
 use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 
-use super::console_entry::{Entry, PrintedEntry, announce_output, restored_transcript};
+use super::console_entry::{Entry, PrintedEntries, PrintedEntry, announce_output, line_counts, restored_transcript};
 use super::console_question::{give_files, question, waiting};
 use super::design_row::DesignRow;
 use crate::browser::focus;
 use crate::browser::read_file::{allow_drop, take_dropped_files};
 use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
+
+/// The number of latest entries that are drawn, unless the user asks for all. Each is printed again at every
+/// update, so without a limit each command would slow down all later ones.
+const MAX_DRAWN_ENTRIES: usize = 100;
 
 /// The most lines of a pasted block that the input shows at once.
 const MAX_INPUT_ROWS: usize = 5;
@@ -24,11 +28,22 @@ pub(crate) fn Console() -> impl IntoView {
     let options = RwSignal::new(Vec::<String>::new());
     let output = NodeRef::<Div>::new();
     let input = NodeRef::<Textarea>::new();
+    let shows_all = RwSignal::new(false);
     let printed = Memo::new(move |_| {
         player.console_version.track();
-        let lines = player.console_lines().into_iter();
-        lines.map(|(entry, output)| PrintedEntry::new(player, &entry, output)).collect::<Vec<_>>()
+        let max = if shows_all.get() { usize::MAX } else { MAX_DRAWN_ENTRIES };
+        let (earlier, lines) = player.latest_console_lines(max);
+        let entries = lines.into_iter().map(|(entry, output)| PrintedEntry::new(player, &entry, output));
+        (earlier..).zip(entries).collect::<PrintedEntries>()
     });
+    let has_earlier = Memo::new(move |_| printed.read().keys().next().is_some_and(|first| *first > 0));
+    let show_all = move |_| {
+        shows_all.set(true);
+        // The button goes, and must not take the focus with it.
+        if let Some(output) = output.get_untracked() {
+            let _ = output.focus();
+        }
+    };
     let restored = Memo::new(move |_| {
         player.opened.track();
         player.with_own_player(|own| own.restored_transcript().to_vec())
@@ -51,13 +66,12 @@ pub(crate) fn Console() -> impl IntoView {
     // The line that a lesson is about is marked and scrolled to.
     let lesson_line = Memo::new(move |_| player.model.read().lesson.as_ref()?.line.clone());
     // An earlier command that only updates a count must not scroll the output.
-    let line_counts =
-        Memo::new(move |_| printed.read().iter().map(PrintedEntry::line_count).collect::<Vec<_>>());
-    let last = Memo::new(move |_| printed.read().last().cloned());
+    let counts = Memo::new(move |_| line_counts(&printed.read()));
+    let last = Memo::new(move |_| printed.read().values().next_back().cloned());
     // The number of the entry whose end stays in view, because its output has arrived bit by bit.
     let followed = StoredValue::new(None);
-    Effect::new(move |_| {
-        let number = line_counts.read().len();
+    Effect::new(move |showed_all: Option<bool>| {
+        let number = counts.read().keys().next_back().copied();
         let follows = last.read().as_ref().is_some_and(PrintedEntry::is_printing)
             || followed.get_value() == Some(number);
         followed.set_value(follows.then_some(number));
@@ -65,9 +79,12 @@ pub(crate) fn Console() -> impl IntoView {
         lesson_line.track();
         asked.track();
         restored.track();
-        if let Some(output) = output.get() {
+        // A user who has just asked for the earlier entries wants to stay at the top.
+        let has_just_asked = shows_all.get() && showed_all == Some(false);
+        if let Some(output) = output.get() && !has_just_asked {
             request_animation_frame(move || scroll_to_last_entry(&output, follows));
         }
+        shows_all.get()
     });
     Effect::new(move |_| {
         let Some(text) = player.prompt.get() else { return };
@@ -160,14 +177,17 @@ pub(crate) fn Console() -> impl IntoView {
                 tabindex="0"
                 aria-label="Console output"
             >
-                <p class="console__line hint" hidden=move || !printed.with(Vec::is_empty) || !restored.with(Vec::is_empty)>
+                <p class="console__line hint" hidden=move || !printed.read().is_empty() || !restored.with(Vec::is_empty)>
                     "The nats command line. Try: stream ls · help · or paste commands from a tutorial"
                 </p>
                 {move || restored_transcript(restored.get())}
-                <For each=move || 0..printed.read().len() key=|index| *index let:index>
+                <Show when=move || has_earlier.get()>
+                    <p><button type="button" class="btn" on:click=show_all>"Show earlier commands"</button></p>
+                </Show>
+                <For each=move || Vec::from_iter(counts.read().keys().copied()) key=|number| *number let:number>
                     {
                         // Only an entry that changes is drawn again, so an unfolded report stays open.
-                        let entry = Memo::new(move |_| printed.read().get(index).cloned());
+                        let entry = Memo::new(move |_| printed.read().get(&number).cloned());
                         move || entry.get().map(|entry| view! { <Entry entry lesson_line diagnosed_line diagnosis/> })
                     }
                 </For>

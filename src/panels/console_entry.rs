@@ -1,5 +1,6 @@
 //! One typed line of the console, with its output, its buttons and its diagnosis.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use leptos::prelude::*;
@@ -69,7 +70,7 @@ impl PrintedEntry {
     }
 
     /// Returns the number of its output lines.
-    pub(super) fn line_count(&self) -> usize {
+    fn line_count(&self) -> usize {
         self.lines.len()
     }
 
@@ -85,13 +86,23 @@ impl PrintedEntry {
     }
 }
 
+/// The entries that are drawn, by their number among all entries of the console.
+pub(super) type PrintedEntries = BTreeMap<usize, PrintedEntry>;
+
+/// Returns the number of output lines of each entry.
+pub(super) fn line_counts(printed: &PrintedEntries) -> BTreeMap<usize, usize> {
+    printed.iter().map(|(number, entry)| (*number, entry.line_count())).collect()
+}
+
 /// Announces the lines that are printed while the console is open.
-pub(super) fn announce_output(player: PlayerHandle, printed: Memo<Vec<PrintedEntry>>) {
-    Effect::new(move |counts: Option<Vec<usize>>| {
+pub(super) fn announce_output(player: PlayerHandle, printed: Memo<PrintedEntries>) {
+    Effect::new(move |counts: Option<BTreeMap<usize, usize>>| {
         let printed = printed.read();
         if let Some(counts) = counts {
-            for (index, entry) in printed.iter().enumerate() {
-                let announced = counts.get(index).copied().unwrap_or(0);
+            // Earlier entries that come into view are not new.
+            let first = counts.keys().next().copied().unwrap_or(0);
+            for (number, entry) in printed.range(first..) {
+                let announced = counts.get(number).copied().unwrap_or(0);
                 if announced < entry.line_count() {
                     player
                         .announcer
@@ -99,7 +110,7 @@ pub(super) fn announce_output(player: PlayerHandle, printed: Memo<Vec<PrintedEnt
                 }
             }
         }
-        printed.iter().map(PrintedEntry::line_count).collect()
+        line_counts(&printed)
     });
 }
 

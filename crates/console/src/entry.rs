@@ -200,6 +200,11 @@ impl ConsoleEntry {
         }
     }
 
+    /// Returns whether it is a command that sends messages, and was seen to be complete by this position.
+    pub(super) const fn has_ended_by(&self, position: u64) -> bool {
+        matches!(&self.kind, EntryKind::Handler { finished: Some((noticed, _)), .. } if *noticed <= position)
+    }
+
     /// Returns whether the world has reached the line at a position.
     pub fn is_visible_at(&self, position: u64) -> bool {
         match self.kind {

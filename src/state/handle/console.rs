@@ -58,9 +58,9 @@ impl PlayerHandle {
         self.state.write_value().player.recall(current, older)
     }
 
-    /// Returns the console's lines with their output at this moment.
-    pub(crate) fn console_lines(self) -> Vec<(ConsoleEntry, Output)> {
-        self.state.with_value(|state| state.player.playback().console_output())
+    /// Returns at most `max` of the console's last lines with their output, after the number of earlier lines.
+    pub(crate) fn latest_console_lines(self, max: usize) -> (usize, Vec<(ConsoleEntry, Output)>) {
+        self.state.with_value(|state| state.player.playback().latest_console_output(max))
     }
 
     /// Returns the diagnosis of one of the latest lines, with the position at which that was typed.
@@ -71,7 +71,7 @@ impl PlayerHandle {
 
     /// Returns the output of every console line with this text at this moment, oldest first.
     pub(crate) fn outputs(self, line: &str) -> Vec<Output> {
-        let lines = self.console_lines().into_iter();
+        let lines = self.query(|player| player.playback().console_output()).into_iter();
         lines.filter(|(entry, _)| entry.line == line).map(|(_, output)| output).collect()
     }
 

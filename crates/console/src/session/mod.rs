@@ -45,7 +45,8 @@ use super::{meta_leader, random_values, regions, reports, servers, topology, wor
 #[derive(Debug, Clone)]
 pub struct Session {
     client: String,
-    entries: Vec<ConsoleEntry>,
+    /// Clones of the session share these, because the player makes a clone for each line.
+    entries: Vec<Arc<ConsoleEntry>>,
     files: Vec<Arc<File>>,
     /// The digests of the files that came from the user's disk, and of those that were made by appending one.
     dropped: BTreeSet<String>,
@@ -89,7 +90,7 @@ impl Session {
     /// Prints why the last line failed.
     pub fn fail(&mut self, why: &str) {
         if let Some(entry) = self.entries.last_mut() {
-            entry.kind = EntryKind::failed(why);
+            Arc::make_mut(entry).kind = EntryKind::failed(why);
         }
     }
 
@@ -104,7 +105,7 @@ impl Session {
     }
 
     /// Returns the entries, oldest first.
-    pub fn entries(&self) -> &[ConsoleEntry] {
+    pub fn entries(&self) -> &[Arc<ConsoleEntry>] {
         &self.entries
     }
 
@@ -222,7 +223,7 @@ impl Session {
         if !inputs.is_empty() {
             self.forget_after(world.position());
         }
-        self.entries.push(ConsoleEntry::new(line, client, kind, world));
+        self.entries.push(Arc::new(ConsoleEntry::new(line, client, kind, world)));
         Submission { entry: Some(self.entries.len() - 1), inputs }
     }
 
@@ -236,7 +237,7 @@ impl Session {
                 lines.extend(error.hint().map(|hint| Line::hint(hint.to_string())));
                 let entry =
                     ConsoleEntry::new(line, self.client.clone(), EntryKind::printed(lines), world);
-                self.entries.push(ConsoleEntry { is_python: error == UsageError::Python, ..entry });
+                self.entries.push(Arc::new(ConsoleEntry { is_python: error == UsageError::Python, ..entry }));
                 Vec::new()
             }
         }
@@ -253,7 +254,7 @@ impl Session {
         };
         let applied = EntryKind::Applied(Output::new(Vec::new(), CommandState::Done));
         let (client, kind) = called.unwrap_or_else(|| (self.client.clone(), applied));
-        self.entries.push(ConsoleEntry::new(&line, client, kind, world));
+        self.entries.push(Arc::new(ConsoleEntry::new(&line, client, kind, world)));
         Some(line)
     }
 
@@ -344,7 +345,7 @@ impl Session {
                 return inputs;
             }
             if let Some(output) = self.output_if_interrupted(entry, world)
-                && let EntryKind::Handler { finished, .. } = &mut self.entries[index].kind
+                && let EntryKind::Handler { finished, .. } = &mut Arc::make_mut(&mut self.entries[index]).kind
             {
                 *finished = Some((world.position(), output));
                 return Vec::new();
@@ -360,11 +361,13 @@ impl Session {
             EntryKind::Applied(_) | EntryKind::Handler { .. } => entry.position < position,
         });
         for entry in &mut self.entries {
-            if let EntryKind::Handler { ops, finished, .. } = &mut entry.kind {
+            // An entry that has ended by then stays as it is, and so stays shared.
+            if entry.has_ended_by(position) {
+                continue;
+            }
+            if let EntryKind::Handler { ops, finished, .. } = &mut Arc::make_mut(entry).kind {
                 ops.retain(|issued| issued.position < position);
-                if finished.as_ref().is_some_and(|(noticed, _)| *noticed > position) {
-                    *finished = None;
-                }
+                *finished = None;
             }
         }
     }
@@ -374,7 +377,7 @@ impl Session {
     fn next_op(&self, client: &str, next: OpId, ahead: u64, position: u64) -> OpId {
         let handlers = self.entries.iter().filter(|entry| entry.client == client);
         let waiting = handlers
-            .flat_map(ConsoleEntry::ops)
+            .flat_map(|entry| entry.ops())
             .filter(|issued| issued.position < position && issued.op >= next)
             .count() as u64;
         OpId(next.0 + waiting + ahead)

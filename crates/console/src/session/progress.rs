@@ -1,5 +1,7 @@
 //! The progress of running commands: their next inputs and their output so far.
 
+use std::sync::Arc;
+
 use windtunnel_engine::client::{Call, CallOutcome, Client};
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::NO_RESPONDERS;
@@ -103,7 +105,7 @@ impl Session {
                 }
                 _ => None,
             };
-            let EntryKind::Handler { ops, finished, .. } = &mut self.entries[index].kind else {
+            let EntryKind::Handler { ops, finished, .. } = &mut Arc::make_mut(&mut self.entries[index]).kind else {
                 continue;
             };
             for (issued, ended) in ops.iter_mut().rev().zip(ends) {
@@ -143,9 +145,7 @@ impl Session {
         let position = world.position();
         self.entries.iter().any(|entry| match &entry.kind {
             EntryKind::Fixed(_) | EntryKind::Applied(_) => false,
-            EntryKind::Handler { finished: Some((noticed, _)), .. } if *noticed <= position => {
-                false
-            }
+            EntryKind::Handler { .. } if entry.has_ended_by(position) => false,
             // No one waits for its output.
             EntryKind::Handler { is_echo: true, .. } => false,
             EntryKind::Handler { .. } if only_listens(entry, world) => false,
@@ -157,7 +157,7 @@ impl Session {
     /// their handlers again from the beginning.
     pub fn unfinished(&self) -> impl Iterator<Item = (&ConsoleEntry, usize)> {
         self.entries.iter().filter_map(|entry| match &entry.kind {
-            EntryKind::Handler { ops, finished: None, .. } => Some((entry, ops.len())),
+            EntryKind::Handler { ops, finished: None, .. } => Some((&**entry, ops.len())),
             _ => None,
         })
     }

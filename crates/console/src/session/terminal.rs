@@ -58,7 +58,7 @@ impl Session {
     }
 
     fn label_last(&mut self, label: EntryLabel) {
-        let Some(entry) = self.entries.last_mut() else { return };
+        let Some(entry) = self.entries.last_mut().map(Arc::make_mut) else { return };
         (entry.line, entry.is_answer) = match label {
             EntryLabel::Command(text) => (text, false),
             EntryLabel::Answer(text) => (text, true),
@@ -82,7 +82,7 @@ impl Session {
         let mut output = self.render(entry, world);
         let printed = output.lines.extract_if(.., |line| line.kind == LineKind::Plain);
         let text: String = printed.map(|line| line.text + "\n").collect();
-        match &mut self.entries[index].kind {
+        match &mut Arc::make_mut(&mut self.entries[index]).kind {
             EntryKind::Fixed(old) | EntryKind::Applied(old) => *old = output,
             EntryKind::Handler { finished: Some((at, old)), .. } => {
                 *at = world.position().min(*at);
@@ -122,7 +122,7 @@ impl Session {
                 ibytes(file.size)
             ))
         };
-        let Some(entry) = self.entries.get_mut(index) else { return };
+        let Some(entry) = self.entries.get_mut(index).map(Arc::make_mut) else { return };
         if let EntryKind::Fixed(Output { lines, .. })
         | EntryKind::Applied(Output { lines, .. })
         | EntryKind::Handler { finished: Some((_, Output { lines, .. })), .. } = &mut entry.kind

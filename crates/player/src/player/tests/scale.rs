@@ -5,6 +5,7 @@ use crate::what_if::{OnStage, WhatIf};
 
 /// The screen time of a frame, in milliseconds.
 const FRAME_MS: f64 = 16.0;
+pub(super) const ADD_ORDERS: &str = "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults";
 
 fn scaled(size: u64) -> u64 {
     size * std::env::var("SCALE").map_or(1, |scale| scale.parse().unwrap())
@@ -13,8 +14,7 @@ fn scaled(size: u64) -> u64 {
 /// Pastes lines into the empty playground, and draws each frame until all of them have ended.
 fn pasted(lines: impl Iterator<Item = String>) -> Player {
     let mut player = open_playground("empty");
-    player.type_text("nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults");
-    player.type_text(&Vec::from_iter(lines).join("\n"));
+    player.type_text(&Vec::from_iter([ADD_ORDERS.to_owned()].into_iter().chain(lines)).join("\n"));
     while player.waiting_commands() > 0 || player.playback.is_command_running() {
         player.tick(FRAME_MS);
         player.view_model();
@@ -27,6 +27,19 @@ fn a_long_block_runs_each_line() {
     let count = scaled(20);
     let player = pasted((0..count).map(|n| format!("nats pub -J orders.{n} hi")));
     assert_eq!(store_of(player.world(), US, "ORDERS").len(), count);
+}
+
+#[test]
+fn a_new_line_copies_no_finished_entry_and_only_the_latest_are_printed() {
+    let mut player = pasted((0..3).map(|n| format!("nats pub -J orders.{n} hi")));
+    let before = player.playback.timeline.console().clone();
+    player.play_line("nats pub -J orders.last hi");
+    let after = player.playback.timeline.console().entries();
+    assert_eq!(before.entries().len(), 4);
+    assert!(before.entries().iter().zip(after).all(|(old, new)| Arc::ptr_eq(old, new)));
+    let (earlier, latest) = player.playback.latest_console_output(2);
+    let lines = Vec::from_iter(latest.iter().map(|(entry, _)| entry.line.as_str()));
+    assert_eq!((earlier, lines), (3, vec!["nats pub -J orders.2 hi", "nats pub -J orders.last hi"]));
 }
 
 #[test]
