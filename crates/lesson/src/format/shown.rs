@@ -68,12 +68,12 @@ impl ShownNames {
 
 /// Returns the chosen ones of a world's streams, followed by all that copy from them, directly or through
 /// others. A stream comes after the first of its origins.
-pub fn with_copies(
+pub fn with_copies<'a>(
     world: &World,
-    streams: &[StreamView<'_>],
+    streams: impl IntoIterator<Item = &'a StreamView<'a>>,
     is_chosen: impl Fn(&StreamView<'_>) -> bool,
 ) -> Vec<StreamName> {
-    let (mut found, mut others): (Vec<_>, Vec<_>) = streams.iter().partition(|it| is_chosen(it));
+    let (mut found, mut others): (Vec<_>, Vec<_>) = streams.into_iter().partition(|it| is_chosen(it));
     let mut visited = 0;
     while let Some(origin) = found.get(visited).copied() {
         found.extend(others.extract_if(.., |it| copies_from(world, it, origin)));

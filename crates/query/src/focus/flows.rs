@@ -22,6 +22,7 @@ pub fn flows(world: &World) -> Vec<Flow> {
     let streams = world.streams();
     let mut candidates: Vec<&StreamView<'_>> = streams.iter().collect();
     candidates.sort_by_key(|it| (it.origins().next().is_some(), it.subjects().is_empty()));
+    let copies: Vec<_> = streams.iter().filter(|it| it.origins().next().is_some()).collect();
     let mut flows: Vec<Flow> = Vec::new();
     for stream in candidates {
         let root = StreamName { cluster: stream.cluster, name: stream.name.clone() };
@@ -29,7 +30,8 @@ pub fn flows(world: &World) -> Vec<Flow> {
             continue;
         }
         let is_root = |it: &StreamView<'_>| it.cluster == root.cluster && *it.name == root.name;
-        let members = with_copies(world, &streams, is_root);
+        let others = copies.iter().copied().filter(|it| !is_root(it));
+        let members = with_copies(world, std::iter::once(stream).chain(others), is_root);
         // An earlier candidate may turn out to be downstream of this one.
         flows.retain(|flow| !members.contains(&flow.root));
         flows.push(Flow { name: root.name.to_string(), root, streams: members });

@@ -124,8 +124,9 @@ impl Controls {
 
     /// Returns the names in the first line `show:` that belongs to the chosen values.
     pub fn shown_names(&self, chosen: &Values) -> Option<&ShownNames> {
-        let mut chosen = self.all.iter().filter(|it| self.is_chosen(it, chosen));
-        chosen.find_map(|it| it.kind.shown_names())
+        // The player asks at every step, so the choices of the other controls are not looked up.
+        let mut shows = self.all.iter().filter(|it| it.kind.shown_names().is_some());
+        shows.find(|it| self.is_chosen(it, chosen))?.kind.shown_names()
     }
 
     /// Returns the value of each slider on which other controls depend.
