@@ -3,7 +3,9 @@
 use leptos::html::{Div, Textarea};
 use leptos::prelude::*;
 
-use super::console_entry::{Entry, PrintedEntries, PrintedEntry, announce_output, line_counts, restored_transcript};
+use super::console_entry::{
+    Entry, PrintedEntries, PrintedEntry, announce_output, line_counts, restored_transcript,
+};
 use super::console_question::{give_files, question, waiting};
 use super::design_row::DesignRow;
 use crate::browser::focus;
@@ -33,10 +35,12 @@ pub(crate) fn Console() -> impl IntoView {
         player.console_version.track();
         let max = if shows_all.get() { usize::MAX } else { MAX_DRAWN_ENTRIES };
         let (earlier, lines) = player.latest_console_lines(max);
-        let entries = lines.into_iter().map(|(entry, output)| PrintedEntry::new(player, &entry, output));
+        let entries =
+            lines.into_iter().map(|(entry, output)| PrintedEntry::new(player, &entry, output));
         (earlier..).zip(entries).collect::<PrintedEntries>()
     });
-    let has_earlier = Memo::new(move |_| printed.read().keys().next().is_some_and(|first| *first > 0));
+    let has_earlier =
+        Memo::new(move |_| printed.read().keys().next().is_some_and(|first| *first > 0));
     let show_all = move |_| {
         shows_all.set(true);
         // The button goes, and must not take the focus with it.
@@ -81,7 +85,9 @@ pub(crate) fn Console() -> impl IntoView {
         restored.track();
         // A user who has just asked for the earlier entries wants to stay at the top.
         let has_just_asked = shows_all.get() && showed_all == Some(false);
-        if let Some(output) = output.get() && !has_just_asked {
+        if let Some(output) = output.get()
+            && !has_just_asked
+        {
             request_animation_frame(move || scroll_to_last_entry(&output, follows));
         }
         shows_all.get()

@@ -237,7 +237,10 @@ impl Session {
                 lines.extend(error.hint().map(|hint| Line::hint(hint.to_string())));
                 let entry =
                     ConsoleEntry::new(line, self.client.clone(), EntryKind::printed(lines), world);
-                self.entries.push(Arc::new(ConsoleEntry { is_python: error == UsageError::Python, ..entry }));
+                self.entries.push(Arc::new(ConsoleEntry {
+                    is_python: error == UsageError::Python,
+                    ..entry
+                }));
                 Vec::new()
             }
         }
@@ -345,7 +348,8 @@ impl Session {
                 return inputs;
             }
             if let Some(output) = self.output_if_interrupted(entry, world)
-                && let EntryKind::Handler { finished, .. } = &mut Arc::make_mut(&mut self.entries[index]).kind
+                && let EntryKind::Handler { finished, .. } =
+                    &mut Arc::make_mut(&mut self.entries[index]).kind
             {
                 *finished = Some((world.position(), output));
                 return Vec::new();

@@ -105,7 +105,9 @@ impl Session {
                 }
                 _ => None,
             };
-            let EntryKind::Handler { ops, finished, .. } = &mut Arc::make_mut(&mut self.entries[index]).kind else {
+            let EntryKind::Handler { ops, finished, .. } =
+                &mut Arc::make_mut(&mut self.entries[index]).kind
+            else {
                 continue;
             };
             for (issued, ended) in ops.iter_mut().rev().zip(ends) {

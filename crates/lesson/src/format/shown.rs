@@ -73,7 +73,8 @@ pub fn with_copies<'a>(
     streams: impl IntoIterator<Item = &'a StreamView<'a>>,
     is_chosen: impl Fn(&StreamView<'_>) -> bool,
 ) -> Vec<StreamName> {
-    let (mut found, mut others): (Vec<_>, Vec<_>) = streams.into_iter().partition(|it| is_chosen(it));
+    let (mut found, mut others): (Vec<_>, Vec<_>) =
+        streams.into_iter().partition(|it| is_chosen(it));
     let mut visited = 0;
     while let Some(origin) = found.get(visited).copied() {
         found.extend(others.extract_if(.., |it| copies_from(world, it, origin)));

@@ -12,7 +12,7 @@ use crate::player::narration::recorder::Purpose;
 use crate::player::policy::timing::{Timing, reading_ms};
 use crate::player::policy::{Effects, Telling};
 use crate::player::runner::modes::{
-    ActiveRun, Clock, Goal, Lookahead, LookaheadEnd, Mode, Showing, Until,
+    ActiveRun, Clock, Lookahead, LookaheadEnd, Mode, Showing, Until,
 };
 use crate::player::timeline::Destination;
 
@@ -47,16 +47,18 @@ impl Player {
         }
     }
 
-    /// Skips a wait and plays on, or else jumps to the end of the highlights.
+    /// Skips a wait or a program and plays on, or else jumps to the end of the highlights.
     pub(super) fn skip(&mut self) {
-        let Some(at) = self.runner.end_of_skipped_wait(&self.playback) else {
+        let Some(goal) = self.runner.skip_goal(&self.playback) else {
             return self.runner.skip_highlights(&mut self.playback);
         };
         self.runner.pause(&mut self.playback);
-        let run = ActiveRun::new(Goal::EndOfWait(at), &self.playback.timeline);
+        let run = ActiveRun::new(goal, &self.playback.timeline);
         self.runner.set_mode(Mode::Run(Box::new(run)), &mut self.playback);
         self.runner.then("play on", |player| match player.playback.policy().pace {
             Pace::Clock { .. } => player.runner.play_by_clock(&mut player.playback),
+            // At rest, `play` would show the last part again.
+            Pace::Highlights { .. } if player.playback.is_at_rest() => {}
             Pace::Highlights { .. } => player.play(),
         });
     }

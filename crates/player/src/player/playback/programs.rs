@@ -4,8 +4,11 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::user_program::{Language, ProgramInput, UserProgram};
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::Input;
 use windtunnel_model::ProgramState;
+use windtunnel_query::events::causes::causes;
+use windtunnel_query::names::Names;
 
 use super::Playback;
 
@@ -26,6 +29,25 @@ impl Playback {
         let process = self.world().process(name)?;
         let program = world.program(process)?;
         Some((program, ProgramState::new(program, world.sim().state(process)?)))
+    }
+
+    /// Returns the programs that have code left to run, and continue by themselves soon.
+    pub(crate) fn working_programs(&self) -> impl Iterator<Item = (ProcId, &UserProgram)> {
+        let now = self.world().now();
+        self.world().programs().filter_map(move |(process, state, program)| {
+            let works = state == ProcState::Up && program.is_running() && program.is_busy(now);
+            works.then_some((process, program))
+        })
+    }
+
+    /// Returns whether a program has a turn now, or a frame that follows from its calls is on its way.
+    pub(crate) fn is_program_calling(&self) -> bool {
+        let world = self.world();
+        self.working_programs().any(|(process, program)| {
+            let follows_call =
+                |sent| causes(Names::new(world), sent).any(|event| event.place == process);
+            program.is_awake(world.now()) || world.sim().arriving().any(follows_call)
+        })
     }
 
     /// Allows the code that a program has at this moment to run.

@@ -119,12 +119,18 @@ impl Playback {
     /// Returns the entries of the lesson's console and of the user's, on the current branch.
     pub(crate) fn console_entries(&self) -> impl Iterator<Item = &ConsoleEntry> {
         let of_lesson = self.playthrough().into_iter().flat_map(|play| play.session().entries());
-        of_lesson.chain(self.timeline.console().entries())
+        of_lesson.chain(self.timeline.console().entries()).map(AsRef::as_ref)
     }
 
     /// Returns the console's lines and their output at this moment: those of the lesson and of the
     /// learner, in the order of typing.
     pub fn console_output(&self) -> Vec<(ConsoleEntry, Output)> {
+        self.latest_console_output(usize::MAX).1
+    }
+
+    /// Returns at most `max` of the last lines of [`Self::console_output`], after the number of the earlier
+    /// lines, whose output is not computed.
+    pub fn latest_console_output(&self, max: usize) -> (usize, Vec<(ConsoleEntry, Output)>) {
         let timeline = &self.timeline;
         let lesson = &self.lesson;
         let world = timeline.world();
@@ -145,24 +151,25 @@ impl Playback {
             .filter(|entry| !is_upcoming(entry))
             .map(|entry| (console, entry));
         let skipped = lesson.skipped_positions();
-        let mut output: Vec<(ConsoleEntry, Output)> = lesson_entries
+        let mut visible: Vec<_> = lesson_entries
             .chain(typed)
             .filter(|(_, entry)| {
                 entry.position >= until || !skipped.iter().any(|it| it.contains(&entry.position))
             })
             .filter(|(_, entry)| entry.is_visible_at(world.position()))
-            .map(|(session, entry)| {
-                let output = session.render(entry, world);
-                (entry.clone(), Output { lines: abridged(output.lines), ..output })
-            })
             .collect();
-        output.sort_by_key(|(entry, _)| entry.position);
-        output
+        visible.sort_by_key(|(_, entry)| entry.position);
+        let earlier = visible.len().saturating_sub(max);
+        let latest = visible.into_iter().skip(earlier).map(|(session, entry)| {
+            let output = session.render(entry, world);
+            (ConsoleEntry::clone(entry), Output { lines: abridged(output.lines), ..output })
+        });
+        (earlier, latest.collect())
     }
 
-    /// Returns whether the user may skip waits for a retry here.
-    pub(crate) fn may_skip_to_retry(&self) -> bool {
-        self.policy().may_skip_to_retry() && !self.timeline.is_following()
+    /// Returns whether the user may skip here: to a retry, or to the end of a program.
+    pub(crate) fn may_skip_waits(&self) -> bool {
+        self.policy().may_skip_waits() && !self.timeline.is_following()
     }
 
     /// Returns the reference run of the talk on the stage, once that run has been played to its end. The

@@ -10,6 +10,9 @@ use windtunnel_model::Pace;
 
 use timing::Timing;
 
+/// The highest speed of highlights that the page offers.
+const HIGHEST_SPEED: f64 = 4.0;
+
 /// The content of the current branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BranchContent {
@@ -180,10 +183,17 @@ impl Policy {
         self.effects == Effects::Hops
     }
 
-    /// Returns whether the user may skip to a retry. In lessons, tests and presentations, the author decides
-    /// how much time passes.
-    pub(super) fn may_skip_to_retry(&self) -> bool {
+    /// Returns whether the user may skip to a retry, or to the end of a program. In lessons, tests and
+    /// presentations, the author decides how much time passes.
+    pub(super) fn may_skip_waits(&self) -> bool {
         !self.is_guided && !self.tells_lesson_topic && !self.tells_hops()
+    }
+
+    /// Returns whether the calls that a program makes without a pause are run ahead together, like those of
+    /// a command. At lower speeds, the user wants to watch such a loop, and to act while it runs.
+    pub(super) fn runs_loops_ahead(&self) -> bool {
+        let is_fastest = matches!(self.pace, Pace::Highlights { speed } if speed >= HIGHEST_SPEED);
+        is_fastest && self.may_skip_waits()
     }
 
     /// Returns whether more highlights may follow those of an action, without the user's request.

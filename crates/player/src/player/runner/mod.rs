@@ -222,7 +222,7 @@ impl Runner {
             Mode::Seek(seek) if seek.can_be_given_up() && is_queue_empty => {
                 self.stop_work(playback)
             }
-            Mode::Run(run) if run.awaits_condition() => self.pause(playback),
+            Mode::Run(run) if run.is_open_ended() => self.pause(playback),
             Mode::Lookahead(lookahead) if lookahead.is_live() && !request.waits_for_console() => {
                 lookahead.cut_short()
             }

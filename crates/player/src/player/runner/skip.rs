@@ -1,5 +1,5 @@
-//! *Skip ahead*: to the end of the highlights, to the next attempt of a mirror or source, or over the wait
-//! that the clock has named.
+//! *Skip ahead*: to the end of the highlights, to the next attempt of a mirror or source, over the wait that
+//! the clock has named, or to the end of a program.
 
 use std::ops::Range;
 
@@ -7,7 +7,7 @@ use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_query::outages::retry::long_waits;
 
 use super::Runner;
-use super::modes::Mode;
+use super::modes::{Goal, Mode};
 use crate::player::playback::Playback;
 
 /// The time before the end of a wait at which a skip stops, so that the end is seen.
@@ -32,11 +32,26 @@ impl Runner {
         auto_skip.pass(ms, playback.world().now(), before_last_retry(playback))
     }
 
-    /// Returns the time to which *Skip ahead* leads, if it skips a wait.
-    pub(crate) fn end_of_skipped_wait(&self, playback: &Playback) -> Option<Time> {
+    /// Returns the goal of *Skip ahead*, unless it only ends the highlights.
+    pub(crate) fn skip_goal(&self, playback: &Playback) -> Option<Goal> {
         if self.shows_last_highlights() {
             return None;
         }
+        if let Some(at) = self.end_of_wait(playback) {
+            return Some(Goal::EndOfWait(at));
+        }
+        self.can_skip_programs(playback).then_some(Goal::EndOfPrograms)
+    }
+
+    /// Returns whether a program is being played that has taken more than a moment, and still goes on.
+    pub(crate) fn can_skip_programs(&self, playback: &Playback) -> bool {
+        let now = playback.world().now();
+        self.is_playing()
+            && playback.may_skip_waits()
+            && playback.working_programs().any(|(_, program)| !program.is_fresh(now))
+    }
+
+    fn end_of_wait(&self, playback: &Playback) -> Option<Time> {
         if let Some(at) = before_last_retry(playback) {
             return Some(at);
         }
@@ -81,7 +96,7 @@ impl AutoSkip {
 
 /// Returns the time just before the last countdown to a retry ends, so that one press skips them all.
 fn before_last_retry(playback: &Playback) -> Option<Time> {
-    if !playback.may_skip_to_retry() {
+    if !playback.may_skip_waits() {
         return None;
     }
     let left = long_waits(playback.world()).iter().map(|wait| wait.left).max()?;

@@ -5,7 +5,8 @@ use crate::what_if::{OnStage, WhatIf};
 
 /// The screen time of a frame, in milliseconds.
 const FRAME_MS: f64 = 16.0;
-pub(super) const ADD_ORDERS: &str = "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults";
+pub(super) const ADD_ORDERS: &str =
+    "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults";
 
 fn scaled(size: u64) -> u64 {
     size * std::env::var("SCALE").map_or(1, |scale| scale.parse().unwrap())
@@ -39,7 +40,10 @@ fn a_new_line_copies_no_finished_entry_and_only_the_latest_are_printed() {
     assert!(before.entries().iter().zip(after).all(|(old, new)| Arc::ptr_eq(old, new)));
     let (earlier, latest) = player.playback.latest_console_output(2);
     let lines = Vec::from_iter(latest.iter().map(|(entry, _)| entry.line.as_str()));
-    assert_eq!((earlier, lines), (3, vec!["nats pub -J orders.2 hi", "nats pub -J orders.last hi"]));
+    assert_eq!(
+        (earlier, lines),
+        (3, vec!["nats pub -J orders.2 hi", "nats pub -J orders.last hi"])
+    );
 }
 
 #[test]

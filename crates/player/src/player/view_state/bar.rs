@@ -98,7 +98,7 @@ impl ViewState {
             Arc::new(Scale::new(timeline).events(key.passed, key.seen, key.width))
         });
         let key = self.world_key(timeline);
-        let skips_to_retry = playback.may_skip_to_retry()
+        let skips_to_retry = playback.may_skip_waits()
             && self
                 .bar
                 .has_long_wait
@@ -249,6 +249,7 @@ fn build(
         can_pause: false,
         can_skip: skips_to_retry
             || wait.is_some()
+            || runner.can_skip_programs(playback)
             || (runner.shows_last_highlights() && !policy.tells_hops()),
         skipped: runner.auto_skip.as_ref().and_then(|it| it.report(world.now())),
         passing: highlights.and_then(|highlights| highlights.passing()).map(brief),

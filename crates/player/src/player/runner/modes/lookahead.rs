@@ -33,7 +33,7 @@ const SEARCH_PROGRESS_DELAY_MS: f64 = 1_000.0;
 const GAP_AFTER_ACTION: Span = Span::micros(1);
 /// The longest time a lesson is run until it waits for the user.
 const LESSON_LIMIT: Span = Span::secs(600);
-/// The longest time an awaited command is run at once.
+/// The longest time an awaited command, or a program's loop, is run at once.
 const COMMAND_LIMIT: Span = Span::secs(300);
 /// The time within which servers and clients notice a fault: a leader gives up 10 to 20 s after it last
 /// heard from a majority.
@@ -349,6 +349,9 @@ impl Lookahead {
         }
         if timeline.inputs().len().saturating_sub(self.initial_input_count) >= MAX_TURNS {
             return true;
+        }
+        if playback.policy().runs_loops_ahead() && playback.is_program_calling() {
+            return now > from + COMMAND_LIMIT;
         }
         // Programs kept the world busy when the lookahead began, and have come to rest since.
         let have_programs_finished = self.busy

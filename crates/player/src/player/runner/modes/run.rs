@@ -13,7 +13,8 @@ use windtunnel_query::stores::files;
 use crate::player::playback::Playback;
 use crate::player::timeline::{Cursor, Timeline};
 
-/// The longest virtual time of a run until a condition holds, until idle, or to the end of a given operation.
+/// The longest virtual time of a run until a condition holds, until idle, or to the end of a given operation
+/// or of the programs.
 pub(crate) const CONDITION_LIMIT: Span = Span::secs(300);
 /// The longest virtual time a hop looks ahead.
 const HOP_LIMIT: Span = Span::secs(90);
@@ -41,6 +42,8 @@ pub(crate) enum Goal {
     Arrivals(Time),
     /// This time, shortly before the end of a wait.
     EndOfWait(Time),
+    /// The moment from which no program continues by itself.
+    EndOfPrograms,
     /// This time, in search of the next step of a figure.
     FigureStep(Time),
     /// A condition, and the moment to which it refers.
@@ -72,7 +75,9 @@ impl ActiveRun {
         let limit = match &goal {
             Goal::Hop => from.at + HOP_LIMIT,
             Goal::OpEnd => from.at + STEP_OVER_LIMIT,
-            Goal::Op(..) | Goal::Idle | Goal::Condition(..) => from.at + CONDITION_LIMIT,
+            Goal::Op(..) | Goal::Idle | Goal::EndOfPrograms | Goal::Condition(..) => {
+                from.at + CONDITION_LIMIT
+            }
             Goal::Answer => Time::END,
             Goal::Time(at) | Goal::Arrivals(at) | Goal::EndOfWait(at) | Goal::FigureStep(at) => *at,
         };
@@ -85,8 +90,17 @@ impl ActiveRun {
     pub(crate) const fn is_awaited(&self) -> bool {
         matches!(
             self.goal,
-            Goal::Answer | Goal::Arrivals(_) | Goal::EndOfWait(_) | Goal::FigureStep(_)
+            Goal::Answer
+                | Goal::Arrivals(_)
+                | Goal::EndOfWait(_)
+                | Goal::EndOfPrograms
+                | Goal::FigureStep(_)
         )
+    }
+
+    /// Returns whether the goal may never come, so that the user's next request ends the run.
+    pub(crate) const fn is_open_ended(&self) -> bool {
+        matches!(self.goal, Goal::Condition(..) | Goal::EndOfPrograms)
     }
 
     pub(crate) const fn awaits_condition(&self) -> bool {
@@ -134,7 +148,7 @@ impl ActiveRun {
             Goal::Hop | Goal::FigureStep(_) => "Looking for the next step",
             Goal::OpEnd | Goal::Op(..) | Goal::Answer => "Running to the end of the operation",
             Goal::Idle => "Running until idle",
-            Goal::EndOfWait(_) => "Skipping ahead",
+            Goal::EndOfWait(_) | Goal::EndOfPrograms => "Skipping ahead",
             Goal::Time(_) | Goal::Arrivals(_) => "Running",
             Goal::Condition(..) => "Running until the condition holds",
         };
@@ -163,6 +177,7 @@ impl ActiveRun {
             | Goal::EndOfWait(_)
             | Goal::FigureStep(_) => false,
             Goal::Answer => timeline.at_head() || !timeline.console().is_running(world),
+            Goal::EndOfPrograms => playback.working_programs().next().is_none(),
             Goal::Op(client, op) => {
                 let record = world.client(*client).and_then(|client| client.op(*op));
                 record.is_none_or(|record| record.outcome.is_some())

@@ -3,6 +3,7 @@
 mod as_apps;
 mod exercise;
 pub(crate) mod fake;
+mod loops;
 mod offers;
 mod other_library;
 mod results;
