@@ -8,7 +8,7 @@ use windtunnel_engine::world::results::Downtime;
 use super::locks::{NO_TAKEOVER, stopped_owner};
 use super::messages::ever_rejected;
 use super::reading::{Readings, RowSubject, RowValue, total};
-use super::rows::{ROWS, Row, WITHOUT_LEADER};
+use super::rows::{FINISHED, ROWS, Row, UNTIL_DONE, WITHOUT_LEADER};
 use super::times::WAIT_RESOLUTION;
 use super::wording::{Rank, Wording};
 use crate::what_if::settled::SettledRun;
@@ -53,6 +53,10 @@ impl Findings {
         }
         // Of equally important differences, the cost of the change comes before its benefit.
         differences.sort_by_key(|finding| (finding.rank, finding.worse == Some(ORIGINAL)));
+        // The slowest of other messages says nothing about speed.
+        if differences.iter().any(|it| it.row.label == FINISHED) {
+            differences.retain(|it| it.row.label != UNTIL_DONE);
+        }
         // A run that has stopped is spared duplicates, errors and waits, and would look like the better one.
         if differences.iter().any(|it| it.rank == Rank::Stop && it.worse == Some(CHANGED)) {
             differences.retain(|it| {

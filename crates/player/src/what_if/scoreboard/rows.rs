@@ -129,6 +129,9 @@ macro_rules! results {
 
 /// The label of the row whose short times are those of elections.
 pub(super) const WITHOUT_LEADER: &str = "Longest time without a leader";
+/// The labels of the rows for the messages that each consumer has finished, and for the slowest of them.
+pub(super) const FINISHED: &str = "Processed";
+pub(super) const UNTIL_DONE: &str = "Longest time until a message was processed";
 
 const GONE: Wording = Wording::Flag {
     clauses: ["{name} still exists at the end", "{name} is gone at the end"],
@@ -289,7 +292,7 @@ pub(super) static ROWS: &[Row] = &[
         .told(Rank::Detail, Wording::Value("{name} holds {} at the end"))
         .because(causes::retention),
     // What the consumers did.
-    measure("Processed", consumers::done).told(Rank::Answer, Wording::Value("{name} finishes {}")),
+    measure(FINISHED, consumers::done).told(Rank::Answer, Wording::Value("{name} finishes {}")),
     row(Group::Total, "Processed by any consumer", consumers::done_by_any, RowValue::Count(0))
         .told(Rank::Work, PROCESSED),
     measure(Count::DeliveredAgain.label(), consumers::redelivered)
@@ -309,8 +312,7 @@ pub(super) static ROWS: &[Row] = &[
     flag("Too few running replicas at some point", times::without_majority)
         .told(Rank::Outage, MINORITY)
         .seen_after(Event { words: "the outage began", find: times::longest_leader_loss }),
-    time("Longest time until a message was processed", times::until_done, Rank::Delay, WAIT)
-        .because(causes::repetition),
+    time(UNTIL_DONE, times::until_done, Rank::Delay, WAIT).because(causes::repetition),
     time("Longest time to reach max deliver", times::until_given_up, Rank::Delay, GIVING_UP),
     time("Typical publish latency", times::usual_publish, Rank::Delay, LATENCY),
     // Answers to reads, and who won a race.

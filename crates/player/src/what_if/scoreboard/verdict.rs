@@ -69,6 +69,7 @@ impl Verdict {
         let writer =
             Writer { runs, names: Names::new(runs.map(|run| &run.world)), noun: shared_noun(runs) };
         let mut sentences = Vec::new();
+        let is_refused = refusal.is_some();
         if let Some(refusal) = refusal {
             // What a run is spared because it lacks a stream or a consumer is no benefit.
             differences.retain(|finding| finding.worse == Some(CHANGED));
@@ -91,15 +92,19 @@ impl Verdict {
             }
         } else if sentences.is_empty() {
             sentences.push(without_finding(runs, scoreboard).to_owned());
-            let has_shared_loss = shared.as_ref().is_some_and(|it| it.rank == Rank::Loss);
-            if !has_shared_loss && runs.into_iter().all(has_lost_nothing) {
-                sentences.push(format!("No {} is lost in either run.", writer.noun));
-            }
         }
         if let Some(shared) = &shared
             && main.is_none_or(|main| main.rank > Rank::Duplicate)
         {
             sentences.push(format!("In both runs, {}.", writer.clause(shared)));
+        }
+        let has_shared_loss = shared.as_ref().is_some_and(|it| it.rank == Rank::Loss);
+        if main.is_none()
+            && !is_refused
+            && !has_shared_loss
+            && runs.into_iter().all(has_lost_nothing)
+        {
+            sentences.push(format!("No {} is lost in either run.", writer.noun));
         }
         let is_timed = |it: &Finding| !matches!(it.rank, Rank::Loss | Rank::Stop | Rank::Detail);
         if main.is_some_and(is_timed) && have_short_unequal_elections(runs) {
