@@ -51,8 +51,8 @@ const FRAMELESS_BOTTOM_PADDING: f64 = 6.0;
 const TIGHT_SPOKE_WIDTH: f64 = 285.0;
 /// The height of the row of a key or object in a slim spoke, where it has two lines.
 const SLIM_KEY_ROW: f64 = 32.0;
-/// The width that the switch between a bucket's keys and its stream needs after the name.
-const SWITCH_ROOM: f64 = 124.0;
+/// The width that a bucket needs after its name: for the switch to its stream, and for its state.
+const SWITCH_ROOM: f64 = 150.0;
 /// The width of a hub from which the label of an arrow fits into the line with a stream's name.
 const WIDE_HUB_WIDTH: f64 = 600.0;
 /// The place of a hub's apps, as a fraction of its width: between the links of its last two spokes.

@@ -14,6 +14,8 @@ const CLEARANCE: f64 = 3.0;
 pub(crate) const OBSTACLE_DISTANCE: f64 = 5.0;
 /// The distance between parallel arrows.
 const ARROW_GAP: f64 = 9.0;
+/// The distance below which the tips of two arrows merge.
+const MIN_END_DISTANCE: f64 = 8.0;
 /// The minimum distance of an arrow from the corners of the thing that it leaves.
 const MIN_CORNER_DISTANCE: f64 = 12.0;
 /// The cost of a bend, as a detour in pixels.
@@ -122,7 +124,7 @@ impl Router {
     pub(crate) fn has_end_near(&self, at: Point) -> bool {
         let mut ends =
             self.drawn.iter().flat_map(|path| path.first().into_iter().chain(path.last()));
-        ends.any(|end| end.distance(at) < ARROW_GAP)
+        ends.any(|end| end.distance(at) < MIN_END_DISTANCE)
     }
 
     /// Returns the x nearest to `wanted` at which an arrow can run vertically from the box `from` to `to_y`.

@@ -126,6 +126,8 @@ impl<'a> Tracks<'a> {
         xs.extend([0.0, 1.0, -1.0, 2.0].map(|steps| middle + steps * PORT_STEP));
         let mut exits = self.ports(from, &xs, Some(origin));
         let mut entries = self.ports(to, &xs, None);
+        // The arrows of a stream's own apps have no track.
+        entries.retain(|port| !router.has_end_near(port.at));
         for ports in [&mut exits, &mut entries] {
             ports.retain(|it| {
                 it.at.y != it.outside.y || !self.runs_along_other(origin, [it.at, it.outside])

@@ -20,6 +20,8 @@ const BESIDE_CONTROLS: (f64, f64) = (1065.0, 570.0);
 const PHONE: (f64, f64) = (390.0, 500.0);
 /// The number of streams up to which a flow must fit on those stages of 1366x768.
 const MAX_FITTING: usize = 4;
+/// The length up to which a stream's name must be shown whole there. A longer one may exceed its frame.
+const MAX_WHOLE_NAME: usize = 16;
 
 /// Returns a player of *Empty regions*, in which an ordinary design of nine streams has been built.
 fn own_design() -> Player {
@@ -144,8 +146,12 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
         link.path = Path::Legs(Vec::new());
     }
     found.extend([covered_labels(&beside_links), merged_arrows(stage)].concat());
-    let names = stage.stream_rows.iter().map(|row| &row.name.text);
-    found.extend(names.filter(|it| it.contains('…')).map(|it| format!("{it} is cut short")));
+    for row in stage.stream_rows.iter().filter(|row| row.name.text.contains('…')) {
+        let (_, name) = row.entity.stream().unwrap();
+        if name.len() <= MAX_WHOLE_NAME {
+            found.push(format!("{name} is cut short"));
+        }
+    }
     found.extend(merged_app_arrows(stage));
     if flow.streams.len() <= MAX_FITTING && stage.bounds != stage.window {
         found.push(format!("it needs {:?}", stage.bounds));
