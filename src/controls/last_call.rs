@@ -31,9 +31,14 @@ pub(crate) fn LastCallCard() -> impl IntoView {
     let view = super::current(expect_context::<PlayerHandle>());
     let refusal =
         Memo::new(move |_| view.with(|view| view.as_ref()?.refusal_of_button().map(str::to_owned)));
+    // In a watched run, the test has made the calls.
+    let what_if = expect_context::<PlayerHandle>().what_if;
+    let title = Memo::new(move |_| {
+        if what_if.read().watched.is_some() { "The last call" } else { "Your last call" }
+    });
     view! {
         <section class="last-call" aria-labelledby="last-call">
-            <h3 id="last-call">"Your last call"</h3>
+            <h3 id="last-call">{move || phrase(title.get())}</h3>
             {languages()}
             {move || refusal.get().map(|why| view! {
                 <p class="last-call__box answer--error" role="alert">{phrase(format!("✕ {why}"))}</p>

@@ -40,12 +40,7 @@ pub(super) struct Session {
 
 impl Session {
     /// Replays a run, and goes to a position of it.
-    pub(super) async fn open(
-        source: &RunSource,
-        shown: u64,
-        meter: &Meter,
-    ) -> Result<Self, String> {
-        let mut run = source.link();
+    pub(super) async fn open(mut run: SavedRun, shown: u64, meter: &Meter) -> Result<Self, String> {
         run.shown = Some(RecordedMoment::untimed(shown.min(run.end.position)));
         let opened =
             player::open(player::SessionSource::Saved(run), meter, &ReplayStatus::default()).await;
@@ -120,7 +115,8 @@ impl Pair {
             None => None,
         };
         let position = if wanted.shows_changed { opens_at } else { None };
-        let hidden = Session::open(&runs[1].source, position.unwrap_or(u64::MAX), meter).await?;
+        let hidden =
+            Session::open(runs[1].source.link(), position.unwrap_or(u64::MAX), meter).await?;
         let model = PairModel {
             names: ["original".to_owned(), change.label()],
             settings: settings(&change, &original.run),

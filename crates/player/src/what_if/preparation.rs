@@ -146,7 +146,7 @@ impl Shared {
         let pair =
             Box::pin(Pair::new(source, &wanted, prepared.as_ref(), &script, &repeated, meter))
                 .await?;
-        let original = Box::pin(Session::open(pair.shown(), u64::MAX, meter)).await?;
+        let original = Box::pin(Session::open(pair.shown().link(), u64::MAX, meter)).await?;
         Ok(Comparison { pair, original, wanted })
     }
 

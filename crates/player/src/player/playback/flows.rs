@@ -81,7 +81,9 @@ impl Playback {
 
     /// Decides again which flow is shown, after an action or a choice.
     pub(super) fn update_shown_flow(&mut self) {
-        if !self.flows.offered.is_empty() {
+        // During a replay, no picture has offered flows yet.
+        let has_chosen = self.choices().contains_key(FlowChoices::NAME) && self.may_offer_flows();
+        if has_chosen || !self.flows.offered.is_empty() {
             self.offer_flows(flows(self.world()));
         }
     }

@@ -19,6 +19,7 @@ use std::sync::Arc;
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::results::{Count, StreamKey};
+use windtunnel_model::controls::FlowChoices;
 use windtunnel_what_if::RecordedRun;
 
 use super::model::WorkProgress;
@@ -121,10 +122,14 @@ impl DesignTest {
             inputs: [self.own.inputs.as_slice(), &added.run.inputs].concat(),
             end: added.run.end,
         });
-        let (opened, start) = (source.clone(), results.start);
-        let job = Job::new(meter, async move |meter| {
-            Box::pin(Session::open(&opened, start, meter)).await
-        });
+        let mut run = source.link();
+        // The replay then keeps the captions of the flow that is shown.
+        if let Some(flow) = &row.worst_hit {
+            run.choices.insert(FlowChoices::NAME.to_owned(), flow.clone());
+        }
+        let start = results.start;
+        let job =
+            Job::new(meter, async move |meter| Box::pin(Session::open(run, start, meter)).await);
         Some((Watch { row: Arc::clone(row), source }, job))
     }
 }
@@ -169,10 +174,13 @@ async fn run_all(world: World, results: &RefCell<Results>, meter: &Meter) -> Res
                 let after = Box::pin(SettledRun::new(&added, world, &BTreeSet::new(), meter)).await;
                 let stops = report::stops(services, &log.tallies, world.topology().clusters.len());
                 let damage = new_damage(&before, &after);
-                let newly_lost = |stream: &StreamKey| {
-                    lost(world, stream).saturating_sub(lost(&prepared.world, stream))
+                let new_harm = |stream: &StreamKey| {
+                    [&[Count::Lost, Count::LostButCopied][..], &Count::HARM].map(|counts| {
+                        let old = harm(&prepared.world, stream, counts);
+                        harm(&after.world, stream, counts).saturating_sub(old)
+                    })
                 };
-                let worst_hit = report::worst_hit(services, &log.tallies, newly_lost);
+                let worst_hit = report::worst_hit(services, &log.tallies, new_harm);
                 let row = TestRow { label, detail, stops, damage, unreachable, worst_hit };
                 results.borrow_mut().rows.push((Arc::new(row), after.source));
             }
@@ -183,10 +191,10 @@ async fn run_all(world: World, results: &RefCell<Results>, meter: &Meter) -> Res
     Ok(())
 }
 
-/// Returns the number of acknowledged messages that a stream has lost, whether a copy has them or not.
-fn lost(world: &World, stream: &StreamKey) -> u64 {
+/// Returns the number of a stream's messages that are in these counts.
+fn harm(world: &World, stream: &StreamKey, counts: &[Count]) -> u64 {
     let own = world.harmed_streams().filter(|(key, _)| *key == stream);
-    own.map(|(_, harm)| harm.count(Count::Lost) + harm.count(Count::LostButCopied)).sum()
+    own.flat_map(|(_, harm)| counts.iter().map(|count| harm.affected(*count))).sum()
 }
 
 /// Returns the part of a subject's run that follows the user's.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use windtunnel_engine::world::forecast::SETTLING_LIMIT;
 use windtunnel_engine::world::results::StreamKey;
 use windtunnel_text::{count, grouped, list};
 
@@ -83,7 +84,8 @@ impl TestReport {
         format!(
             "Each row is a run of its own, on a clone of your world. Once a second, every region writes to \
              each stream that it can, and reads its own. The fault is repaired after {FAULT_ROUNDS} s, and \
-             the run waits up to {MAX_RECOVERY_ROUNDS} s more."
+             the writes go on until all has recovered, for up to {MAX_RECOVERY_ROUNDS} s. Before losses are \
+             counted, open work gets up to {SETTLING_LIMIT} more."
         )
     }
 
@@ -109,9 +111,13 @@ impl TestReport {
 impl TestRow {
     /// Returns the sentence about [`Self::unreachable`], unless that is zero.
     pub fn unreachable_text(&self) -> Option<String> {
-        let messages = count(self.unreachable, "message");
-        (self.unreachable > 0)
-            .then(|| format!("Before the repair, only unreachable servers had {messages}."))
+        if self.unreachable == 0 {
+            return None;
+        }
+        let messages = count(self.unreachable, "acknowledged message");
+        Some(format!(
+            "Just before the repair, {messages} existed only on servers that were out of reach."
+        ))
     }
 }
 
@@ -155,15 +161,16 @@ fn writer(service: &Service) -> Option<&str> {
     }
 }
 
-/// Returns the stream that has lost the most, or else the one with the longest stop.
+/// Returns the stream with the worst harm, or else the one with the longest stop. `harm` returns the numbers
+/// of a stream, the most serious first.
 pub(super) fn worst_hit(
     services: &[Service],
     tallies: &[Tally],
-    lost: impl Fn(&StreamKey) -> u64,
+    harm: impl Fn(&StreamKey) -> [u64; 2],
 ) -> Option<String> {
     let of_streams = services.iter().zip(tallies).filter_map(|(service, tally)| {
         let (key, path) = service.stream.as_ref()?;
-        Some(((lost(key), tally.failures, service.kind), path))
+        Some(((harm(key), tally.failures, service.kind), path))
     });
     of_streams.max_by_key(|(rank, _)| *rank).map(|(_, path)| path.clone())
 }

@@ -327,3 +327,27 @@ fn active_faults_are_healed_and_what_never_works_is_reported_once() {
     assert!(seconds(down, "Copying").is_empty() && damage(down, Count::Lost) > 0, "{down:#?}");
     assert!(!page.player.world().faults().is_empty());
 }
+
+#[test]
+fn a_watched_run_shows_and_tells_of_the_flow_that_has_lost_messages() {
+    let lines = [
+        "nats kv add PRICES --replicas 3",
+        "cli-eu-west> nats kv add PRICES_EU --mirror PRICES --mirror-domain us-east",
+        "cli-eu-west> nats stream add VANS --subjects 'van.>' --storage memory --defaults",
+        "nats stream add AUDIT --defaults --source '{\"name\":\"VANS\",\"domain\":\"eu-west\"}'",
+        "app add publisher shop --set subject=$KV.PRICES.rose --set every=1s",
+    ];
+    let mut page = Page::with_design("empty-regions", &lines);
+    let report = page.test();
+    let index = report.rows.iter().position(|row| row.label == "eu-west goes down").unwrap();
+    assert_eq!(report.rows[index].worst_hit.as_deref(), Some("eu-west/VANS"));
+    page.watch_row(index);
+    let mut captions = BTreeSet::new();
+    for _ in 0..100 {
+        page.player.tick(100.0);
+        captions.insert(page.player.caption());
+        assert_eq!(page.player.playback().shown_flow().unwrap().name, "VANS");
+    }
+    assert!(captions.iter().any(|it| it.contains("VANS") && it.contains("lost")), "{captions:#?}");
+    assert!(captions.iter().all(|it| !it.contains("PRICES")), "{captions:#?}");
+}
