@@ -280,7 +280,7 @@ test("the keys of a presentation act on what is in front", async ({ page }) => {
     await more.or(button(page, "R1")).first().waitFor();
     if (await more.isVisible()) await more.click();
     await button(page, "R1").click();
-    await expect(comparison.getByRole("img")).toHaveCount(2);
+    await expect(comparison.getByRole("img", { name: /ORDERS/ })).toHaveCount(2);
   }
 
   await test.step("Page down closes a menu, and does not move the talk", async () => {

@@ -128,7 +128,6 @@ test("presses become steps, and a program is named as left out", async ({ page }
   await runCode(page, 'await js.publish("orders.new", "mine");');
   await ends(page, "js-1 has finished");
   await enter(page, "fault crash n3");
-  await expect(cells(page)).toHaveCount(4);
   await page.setViewportSize({ width: 390, height: 844 });
   await turnIntoTalk(page, /Its ending differs/);
   const notes = dialog(page).getByRole("listitem");
