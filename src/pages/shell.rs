@@ -219,7 +219,11 @@ impl Shortcuts {
         match action {
             // A remote control has no Escape, and nothing may move on behind a menu.
             KeyAction::Command(PlayerCommand::NextPart | PlayerCommand::PreviousPart)
-                if is_presented && present::close_menu(overlays) => {}
+                if is_presented && present::close_menu(overlays) =>
+            {
+                // The focus on a menu's button would keep the tools in view.
+                focus::move_to_stage();
+            }
             KeyAction::Command(PlayerCommand::NextPart) if is_presented => {
                 presentation::press(player, loader, Direction::Next);
             }

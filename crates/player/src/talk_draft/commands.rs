@@ -137,6 +137,9 @@ fn title(input: &Input) -> String {
             format!("the program {}", spec.name)
         }
         Input::Program { client, .. } => format!("the program {client}"),
+        Input::Call { client, call: Call::Cancel { .. } } => {
+            format!("stopping a command of {client}")
+        }
         input => describe_input(input),
     };
     escaped(text.as_bytes(), MAX_TITLE_CHARS)

@@ -197,6 +197,14 @@ fn a_program_is_named_as_left_out_and_so_is_a_fault_that_hits_it() {
 }
 
 #[test]
+fn an_interrupt_is_named_as_left_out() {
+    let mut player = open_playground("replicas");
+    player.play_line("nats sub 'orders.>'");
+    player.play_out(PlayerCommand::Interrupt);
+    assert_eq!(try_draft(&player).unwrap().omitted, ["stopping a command of cli"]);
+}
+
+#[test]
 fn a_difference_is_told_with_both_values() {
     let mut player = open_playground("replicas");
     player.play_line("fault crash n3");
