@@ -162,13 +162,14 @@ async function* flows(count) {
     `cli-eu-west> nats stream add S${n} --mirror '{"name":"S${n}","domain":"us-east"}' --defaults`,
     `cli-eu-west> nats consumer add S${n} reader --pull --defaults`,
   ]);
-  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.setViewportSize({ width: 1366, height: 768 });
   await setPace(page, "speed-4");
   await run(page, block);
   async function show() {
     const menu = page.getByRole("combobox", { name: "Show" });
     const radios = page.getByRole("radiogroup", { name: "Show" }).getByRole("radio");
     const isMenu = await menu.isVisible();
+    if (!isMenu && (await radios.count()) === 0) throw new Error(`${count} flows fit without Show`);
     for (let n = 0; n < SWITCHES; n += 1) {
       await (isMenu ? menu.selectOption({ index: n % 2 }) : radios.nth(n % 2).click());
       await drawn(page);
@@ -207,6 +208,7 @@ const SESSIONS = [
   { name: "workers", size: 5, use: workers },
   { name: "publishes", size: 100, use: publishes },
   { name: "minutes of a lecture", size: 9, use: lecture },
+  // Fewer flows would fit on the stage, and have no Show.
   { name: "flows with a mirror and a consumer", size: 5, use: flows },
 ];
 
