@@ -43,9 +43,14 @@ pub(super) fn for_action(moments: &[Moment], busy: bool) -> Vec<Moment> {
 }
 
 /// Returns the moments for a run of the user's code. The user looks for each of their calls, so a put of
-/// another key or value is no repeat.
+/// another key or value is no repeat, unless there are too many calls to tell, as in a loop.
 pub(super) fn for_program_run(moments: &[Moment], busy: bool) -> Vec<Moment> {
-    pick_by_weight(effects(moments, busy), MAX_PER_PROGRAM_RUN, have_same_words)
+    let effects = effects(moments, busy);
+    let each_call = pick_by_weight(effects.clone(), MAX_PER_PROGRAM_RUN + 1, have_same_words);
+    if each_call.len() <= MAX_PER_PROGRAM_RUN {
+        return each_call;
+    }
+    pick_by_weight(effects, MAX_PER_PROGRAM_RUN, have_same_kind)
 }
 
 /// Returns the moments for a test of a design.

@@ -70,7 +70,8 @@ fn skip_ahead_leads_to_the_end_of_a_loop() {
         assert!(stored(&page) < ORDERS / 2);
         page.player.dispatch(PlayerCommand::Skip);
         page.play(3);
-        assert_eq!((stored(&page), page.printed().as_str()), (ORDERS, "end\n"), "{pace:?}");
+        assert_eq!(stored(&page), ORDERS, "{pace:?}");
+        assert!(page.printed().ends_with("end\n"), "{pace:?}");
         page.settle();
         assert!(!can_skip(&mut page));
     }
