@@ -148,7 +148,8 @@ impl<'a> Folded<'a> {
             has_servers,
             regions_above,
         };
-        let may_use_head = !position.is_spoke();
+        let may_use_head =
+            !position.is_spoke() || (position == RegionRole::Spoke && form.has_inline_apps);
         region.writers = region.place_writers(may_use_head);
         region
     }
@@ -462,7 +463,7 @@ impl<'a> Folded<'a> {
             Some(column) if x_between_arrows.is_none() || column.x > 0.0 => {
                 let stream = &cluster.streams[column.slot];
                 let inlet = if stream.lands_at_right {
-                    readers::frame_width(cluster, stream, column.w) - MAX_TOKEN_PITCH
+                    readers::frame_width(cluster, stream, column.w, form) - MAX_TOKEN_PITCH
                 } else {
                     column.w / 2.0
                 };

@@ -38,6 +38,8 @@ pub(super) struct Form {
     pub(super) cards: CardSize,
     /// The maximum number of rows of cards in a group; further apps are replaced by a count.
     pub(super) card_rows: usize,
+    /// True if apps stand beside a region's name or their lane, instead of on lines of their own.
+    pub(super) has_inline_apps: bool,
     /// The height of a consumer's lane.
     pub(super) lane: f64,
     /// The maximum number of a stream's lanes; further consumers are replaced by a count.
@@ -67,6 +69,7 @@ const ROOMY: Form = Form {
     max_key_rows: MAX_KEY_ROWS,
     cards: CardSize::Full,
     card_rows: 2,
+    has_inline_apps: false,
     lane: 38.0,
     max_lanes: MAX_LANES,
     arrow: 20.0,
@@ -140,7 +143,7 @@ const BARE_FLOW: Form =
     Form { narrow_cell_lines: 1, bucket: BucketView::KeysOnly, max_key_rows: 3, ..LOWEST_FLOW };
 
 /// The forms of a flow that is derived from the world. None of them gives up a lane.
-pub(super) const ONE_FLOW: [Form; 11] = [
+pub(super) const ONE_FLOW: [Form; 12] = [
     ROOMY,
     USUAL,
     SMALL_CARDS,
@@ -152,6 +155,7 @@ pub(super) const ONE_FLOW: [Form; 11] = [
     LOWEST_FLOW,
     BARE_FLOW,
     Form { arrow: LOW.arrow, ..BARE_FLOW },
+    Form { arrow: LOW.arrow, has_inline_apps: true, ..BARE_FLOW },
 ];
 
 const FIGURE: Form = Form { key_row: 23.0, arrow: 16.0, link: 52.0, ..USUAL };

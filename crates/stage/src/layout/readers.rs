@@ -1,5 +1,6 @@
 //! A stream of a folded region with its lanes and the apps that read it. The apps of the region's only lane
-//! stand below the stream, and so do those that have no lane. Otherwise each is at the end of its lane.
+//! stand below the stream if the form has room, and so do those that have no lane. Otherwise each is at the
+//! end of its lane.
 
 use windtunnel_model::{Point, Rect};
 
@@ -49,7 +50,7 @@ enum LaneApps {
 }
 
 impl LaneApps {
-    fn new(cluster: &ClusterSlots, stream: &StreamSlot, width: f64) -> Self {
+    fn new(cluster: &ClusterSlots, stream: &StreamSlot, width: f64, form: &Form) -> Self {
         let has_app = |stream: &StreamSlot| {
             let apps = readers(cluster, stream);
             stream
@@ -58,7 +59,10 @@ impl LaneApps {
                 .iter()
                 .any(|lane| apps.iter().any(|it| reads(cluster, *it, &lane.name)))
         };
-        if !stream.has_lanes() || cluster.lane_count() < 2 {
+        if form.has_inline_apps && cluster.lane_count() == 1 && has_app(stream) {
+            let is_wide = width >= MIN_WIDTH_FOR_APPS && stream.bucket().is_none();
+            if is_wide { Self::AtEnd } else { Self::OnNameLine }
+        } else if !stream.has_lanes() || cluster.lane_count() < 2 {
             Self::Below
         } else if stream.is_plain() && width >= MIN_WIDTH_FOR_APPS {
             // Streams that are compared have the same width, even if only one has apps.
@@ -80,7 +84,7 @@ pub(super) fn place(
     form: &Form,
     stretch: Stretch,
 ) -> StreamWithReaders {
-    let lane_apps = LaneApps::new(cluster, stream, width);
+    let lane_apps = LaneApps::new(cluster, stream, width, form);
     let is_compared = cluster.compares_streams() && stream.is_plain() && stream.has_lanes();
     let names = match lane_apps {
         LaneApps::OnNameLine => LaneNames::Above(LOW_CARD_PITCH),
@@ -92,7 +96,8 @@ pub(super) fn place(
     };
     // A name inside the frame needs two lines, and a third would only push the streams apart.
     let form = &Form { cell_lines: if is_compared { 2 } else { form.cell_lines }, ..*form };
-    let mut place = StreamRowPlace::new(stream, corner, frame_width(cluster, stream, width), form);
+    let mut place =
+        StreamRowPlace::new(stream, corner, frame_width(cluster, stream, width, form), form);
     place.is_compared = is_compared;
     if let LaneNames::Beside(names_width) = names
         && stream.has_lanes()
@@ -140,8 +145,13 @@ pub(super) fn place(
 }
 
 /// Returns the part of a width that the frame of a stream gets, beside the apps at the ends of its lanes.
-pub(super) fn frame_width(cluster: &ClusterSlots, stream: &StreamSlot, width: f64) -> f64 {
-    if LaneApps::new(cluster, stream, width) == LaneApps::AtEnd {
+pub(super) fn frame_width(
+    cluster: &ClusterSlots,
+    stream: &StreamSlot,
+    width: f64,
+    form: &Form,
+) -> f64 {
+    if LaneApps::new(cluster, stream, width, form) == LaneApps::AtEnd {
         width - END_ARROW_LENGTH - END_CARD_WIDTH
     } else {
         width

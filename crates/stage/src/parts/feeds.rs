@@ -13,9 +13,9 @@ use windtunnel_text::grouped;
 use super::context::{StageContext, StreamPlace};
 use super::hub_routes::{self, End};
 use super::tracks::{Stop, Tracks};
-use crate::layout::StreamRowPlace;
 use crate::layout::labels::{LabelPlacer, fit, plate};
 use crate::layout::routing::{OBSTACLE_DISTANCE, Port, Router};
+use crate::layout::{FlowView, StreamRowPlace};
 
 /// The maximum number of arrows that are drawn if streams are collapsed to lines.
 const MAX_ARROWS_WITH_LINES: usize = 4;
@@ -274,9 +274,41 @@ pub(super) fn add_labels(cx: StageContext<'_>, placer: &mut LabelPlacer, lines: 
         let mut texts = std::iter::once(text).chain(feed.brief_label()).chain(shortened);
         lines[n].plate = texts.find_map(|text| {
             let pill = plate(Point::default(), &text, tone);
-            spots.iter().map(|spot| spot.place(&pill)).find(|pill| placer.try_take(pill.rect))
+            let on_arrow =
+                spots.iter().map(|spot| spot.place(&pill)).find(|pill| placer.try_take(pill.rect));
+            on_arrow.or_else(|| at_copy(cx, placer, feed, &text, tone))
         });
     }
+}
+
+/// Returns the label of an arrow that has no room beside it, above or in the title line of its copy. In one
+/// flow, an arrow without a label says that all messages are copied.
+fn at_copy(
+    cx: StageContext<'_>,
+    placer: &mut LabelPlacer,
+    feed: &Feed<'_>,
+    text: &str,
+    tone: Tone,
+) -> Option<Pill> {
+    if cx.flow_view != FlowView::One {
+        return None;
+    }
+    let (copy, place) = cx.stream_row(feed.cluster, feed.stream)?;
+    let text = match cx.feeds_into(copy).count() {
+        1 => text.to_owned(),
+        _ => format!("{}: {text}", feed.source.name),
+    };
+    let pill = plate(Point::default(), &text, tone);
+    let frame = place.rect;
+    let rights = std::iter::successors(Some(frame.right()), |x| Some(x - SPOT_STEP));
+    let rights = rights.take_while(|right| right - pill.rect.w >= frame.x);
+    [frame.y, frame.y - LABEL_HEIGHT]
+        .into_iter()
+        .flat_map(|bottom| rights.clone().map(move |right| Point::new(right, bottom - 1.0)))
+        .map(|corner| {
+            pill.moved(Point::new(corner.x - pill.rect.w / 2.0, corner.y - pill.rect.h / 2.0))
+        })
+        .find(|pill| placer.try_take(pill.rect))
 }
 
 /// Returns the label of the only arrow that uses the link of a slim spoke: just below that spoke, and

@@ -14,8 +14,8 @@ use windtunnel_text::count;
 use super::context::StageContext;
 use super::fullness::Usage;
 use super::{feed_status, plain};
-use crate::layout::StreamRowPlace;
 use crate::layout::labels::{LabelPlacer, fit};
+use crate::layout::{FlowView, StreamRowPlace};
 
 /// The space between the name and the words after it, and beside an arrow.
 const TEXT_GAP: f64 = 8.0;
@@ -163,6 +163,11 @@ fn settings(
             .chain(stream_words(cx, config, replicas(cx, stream)))
             .collect(),
     };
+    // A crowded picture may have no room for the filter itself, and *All* may have no arrows.
+    let is_copy = cx.feeds_into(stream).next().is_some();
+    if cx.flow_view != FlowView::Off && is_copy && cx.feeds_into(stream).all(|it| it.has_filter()) {
+        words.insert(0, "filtered".to_owned());
+    }
     // Around a hub, the topic is where messages go, so the most important fact is enough.
     if cx.is_plain_around_hub() {
         words.truncate(1);

@@ -117,7 +117,7 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
     let is_member = |cluster, name: &Arc<str>| {
         flow.streams.contains(&StreamName { cluster, name: name.clone() })
     };
-    let mut arrows = 0;
+    let (mut arrows, mut filters) = (0, 0);
     for member in &flow.streams {
         let row = stage
             .stream_rows
@@ -133,7 +133,10 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
         }
         for source in world.stream(member.cluster, &member.name).unwrap().origins() {
             let origin = world.origin_cluster(member.cluster, source).unwrap();
-            arrows += usize::from(is_member(origin, &source.name.as_str().into()));
+            if is_member(origin, &source.name.as_str().into()) {
+                arrows += 1;
+                filters += usize::from(!source.filter_subject.is_empty());
+            }
         }
     }
     assert_eq!(stage.feeds.len(), arrows);
@@ -153,6 +156,10 @@ fn flaws(model: &ViewModel, world: &World, flow: &Flow, size: (f64, f64)) -> Vec
         }
     }
     found.extend(merged_app_arrows(stage));
+    let labels = stage.feeds.iter().flat_map(|it| &it.plate);
+    if labels.filter(|it| !it.label.text.contains('…')).count() != filters {
+        found.push("a filter is not shown".into());
+    }
     if flow.streams.len() <= MAX_FITTING && stage.bounds != stage.window {
         found.push(format!("it needs {:?}", stage.bounds));
     }
@@ -359,6 +366,16 @@ fn each_flow_of_a_shop_in_five_regions_is_drawn_in_full() {
     assert!(stage.feeds.iter().all(|it| it.path.legs().count() == 1), "the servers are in no way");
     let mirror = stage.stream_rows.iter().find(|it| it.name.text == "ORDERS_DR").unwrap();
     assert_eq!(mirror.cells.len(), 3, "a narrow row has room for three numbers");
+}
+
+#[test]
+fn a_flow_that_returns_to_its_region_shows_its_filters_and_fits_beside_the_console() {
+    let mut player = scripted(include_str!("flower-shop.sh"));
+    let found = look_at_all(&mut player, "flowers");
+    show(&mut player, "ORDERS_EU");
+    let stage = resized(&mut player, BESIDE_CONSOLE).stage;
+    assert_eq!((stage.bounds, stage.apps.len()), (stage.window, 3));
+    assert_no_findings(found);
 }
 
 #[test]
