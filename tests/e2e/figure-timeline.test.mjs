@@ -83,7 +83,7 @@ test("the picture answers the mouse and the arrow keys", async ({ page }) => {
   await expect(tooltip).toHaveCount(0);
   await frame.getByRole("toolbar").press("ArrowRight");
   await expect(tooltip).toContainText("shop");
-  await expect(announced(frame)).toContainText("An app that");
+  await expect(announced(frame)).toContainText("App shop. Status: got ack.");
   await frame.getByRole("toolbar").press("Escape");
   await expect(tooltip).toHaveCount(0);
 });

@@ -97,7 +97,7 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
     release();
     await started(frame);
     await expect(frame.locator('.cell.live[data-entity$=":10:ORDERS"]')).toHaveCount(1);
-    await expect(frame.getByRole("img")).toContainText("not copied");
+    await expect(frame.getByRole("img")).toContainText("2 behind");
     await expect(publish).toBeFocused();
     await expect(async () => {
       const caption = await frame.locator(".figure__caption > p").first().textContent();

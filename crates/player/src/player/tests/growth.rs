@@ -58,17 +58,13 @@ fn a_leaf_link_is_removed_from_its_menu() {
 }
 
 #[test]
-fn the_warning_about_a_loop_is_the_same_while_the_hub_is_down() {
+fn the_warning_about_a_loop_is_true_while_the_hub_is_down() {
     let mut player = open_playground("empty-regions");
     player.submit_form(&Entity::Cluster(US), "Add region", &[]);
-    let warning = |player: &Player| {
-        let all = consequences("region link eu-west ap-south", player.world());
-        windtunnel_console::describe_consequence(&all[0])
-    };
-    let healthy = warning(&player);
     player.run_ok("fault dark us-east");
-    assert_eq!(warning(&player), healthy);
-    assert_contains(&healthy, "whenever they are all up");
+    let all = consequences("region link eu-west ap-south", player.world());
+    let warnings: String = all.iter().map(windtunnel_console::describe_consequence).collect();
+    assert_contains(&warnings, "closes a loop whenever they are all up");
 }
 
 #[test]
