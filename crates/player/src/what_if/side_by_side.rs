@@ -52,6 +52,11 @@ fn marked_area(stage: &Stage, entity: &Entity) -> Option<Rect> {
             row.replicas.iter().filter_map(|it| stage.place_of(&Entity::Server(it.server)));
         area = lanes.chain(servers).fold(area, |all, part| all.union(&part));
     }
+    for warning in stage.clusters.iter().flat_map(|cluster| &cluster.warning) {
+        if area.grow(RING_MARGIN).overlaps(&warning.rect) {
+            area = area.union(&warning.rect);
+        }
+    }
     Some(area)
 }
 

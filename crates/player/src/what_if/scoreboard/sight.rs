@@ -12,6 +12,7 @@ use super::reading::RowValue;
 use super::wording::Wording;
 use crate::what_if::settled::SettledRun;
 
+const DURING_OUTAGE: &str = "Both runs during an outage of one of them";
 /// The time after an event at which both runs are shown, so that the other run has had its answer too.
 const TIME_AFTER_EVENT: Span = Span::millis(300);
 
@@ -44,7 +45,7 @@ pub(super) fn sight(finding: &Finding, runs: [&SettledRun; 2]) -> Option<Sight> 
                 [original, changed].map(|from| (from + offset, u64::MAX)),
             ),
             _ => (
-                format!("Both runs at one step, {} after {}", spoken(offset), words.beginning),
+                DURING_OUTAGE.to_owned(),
                 at_same_step(runs, worse, [original, changed][worse].from? + offset),
             ),
         };
@@ -55,11 +56,12 @@ pub(super) fn sight(finding: &Finding, runs: [&SettledRun; 2]) -> Option<Sight> 
     }
     let event = finding.row.event?;
     let point = (event.find)(runs[worse])?;
-    let mut ends = [(point.at + TIME_AFTER_EVENT, u64::MAX); 2];
-    // The next action may remove what there is to see.
-    let inputs = &runs[worse].source.run.inputs;
-    if let Some(next) = inputs.iter().find(|it| it.position >= point.position) {
-        ends[worse] = (ends[worse].0.min(next.at), next.position);
+    let at = point.at + TIME_AFTER_EVENT;
+    let mut ends = [(at, u64::MAX); 2];
+    match runs[worse].source.run.inputs.iter().find(|it| it.position >= point.position) {
+        // The next action may remove what there is to see.
+        Some(next) if next.at <= at => ends[worse] = (next.at, next.position),
+        _ => ends = at_same_step(runs, worse, at),
     }
     Some(Sight { words: format!("Both runs just after {}", event.words), ends, leaderless: None })
 }
@@ -72,7 +74,7 @@ fn during_own_outage(runs: [&SettledRun; 2], worse: usize) -> Option<Sight> {
         let ends = at_same_step(runs, worse, gap.from.at + Span(gap.length().0 / 2));
         let (at, _) = ends[1 - worse];
         if other_gaps.iter().all(|other| !(other.from.at..=other.to).contains(&at)) {
-            let words = "Both runs at one step, during an outage of one of them".to_owned();
+            let words = DURING_OUTAGE.to_owned();
             return Some(Sight { words, ends, leaderless: Some(Arc::clone(&gap.stream)) });
         }
     }

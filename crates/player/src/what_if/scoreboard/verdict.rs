@@ -107,7 +107,8 @@ impl Verdict {
             sentences.push(format!("No {} is lost in either run.", writer.noun));
         }
         let is_timed = |it: &Finding| !matches!(it.rank, Rank::Loss | Rank::Stop | Rank::Detail);
-        if main.is_some_and(is_timed) && have_short_unequal_elections(runs) {
+        let shows_outage = sight.as_ref().is_some_and(|it| it.leaderless.is_some());
+        if main.is_some_and(is_timed) && !shows_outage && have_short_unequal_elections(runs) {
             sentences.push(CHANCE.to_owned());
         }
         if runs.iter().any(|run| run.running_program.is_some()) {
