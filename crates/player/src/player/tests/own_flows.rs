@@ -201,7 +201,6 @@ fn look_at_all(player: &mut Player, case: &str) -> Vec<String> {
             show(player, &flow.name);
             let model = resized(player, size);
             assert_eq!(player.playback().shown_flow().as_ref(), Some(&flow));
-            dump(&model, &format!("{case}-{}-{}", size.0, flow.name), flow.streams.len()); // DUMP
             let flaws = flaws(&model, &world, &flow, size).into_iter();
             found.extend(flaws.map(|it| format!("{case}, {} at {size:?}: {it}", flow.name)));
             rows.push(places(&model.stage));
@@ -209,7 +208,6 @@ fn look_at_all(player: &mut Player, case: &str) -> Vec<String> {
         show(player, "All");
         player.dispatch(PlayerCommand::Select(Some(stream_in(first.cluster, &first.name))));
         let stage = player.stage();
-        dump(&player.view_model(), &format!("{case}-{}-All", size.0), 0); // DUMP
         let flaws = [illegible(&player.view_model()), crossings(&stage)].concat();
         found.extend(flaws.iter().map(|it| format!("{case}, All at {size:?}: {it}")));
         player.dispatch(PlayerCommand::Select(None));
@@ -387,8 +385,6 @@ fn all_draws_no_arrow_from_an_app_into_a_mirror() {
     assert_eq!(written, [stream_in(US, "JOBS")]);
 }
 
-#[test] #[rustfmt::skip] fn dump_gateways() { let mut lines = Vec::new(); for r in ["eu-west", "ap-south", "sa-east"] { lines.push(format!("region add {r} --link gateway --to us-east -f")); lines.push("sleep 15".into()); } for s in ["A", "B", "C"] { lines.push(format!("nats stream add {s} --subjects {s} --cluster us-east --defaults")); for (n, r) in ["eu-west", "ap-south", "sa-east"].iter().enumerate() { lines.push(format!("nats stream add {s}{n} --mirror {s} --cluster {r} --defaults")); } lines.push(format!("nats pub -J {s} x")); } let mut player = scripted(&lines.join("\n")); for size in [BESIDE_CONSOLE, BESIDE_CONTROLS] { for flow in ["A", "All"] { show(&mut player, flow); dump(&resized(&mut player, size), &format!("gw-{}-{flow}", size.0), 0); } } } // DUMP
-
 #[test]
 fn the_only_flow_of_many_regions_is_drawn_in_full_without_show() {
     let mut found = Vec::new();
@@ -410,7 +406,6 @@ fn the_only_flow_of_many_regions_is_drawn_in_full_without_show() {
         let mut player = Player::new(world.clone());
         for size in [BESIDE_CONSOLE, BESIDE_CONTROLS] {
             let model = resized(&mut player, size);
-            dump(&model, &format!("many-{case}-{}", size.0), 9); // DUMP
             assert_eq!(model.flow_choices, None);
             assert_eq!(model.stage.feeds.len(), 4);
             assert!(
@@ -454,5 +449,3 @@ fn each_flow_of_a_random_design_is_drawn_in_full() {
     let has_both = [Links::Leaf, Links::Gateway].iter().all(|it| crowded.contains(it));
     assert!(has_both || !seeds::are_default());
 }
-
-#[rustfmt::skip] fn dump(model: &ViewModel, name: &str, n: usize) { if let Ok(dir) = std::env::var("DUMP") && (n != 1 || !name.starts_with("seed")) { std::fs::write(format!("{dir}/{}.svg", name.replace([' ', '/'], "")), windtunnel_shapes::svg::still(model).to_string()).unwrap(); } } // DUMP
