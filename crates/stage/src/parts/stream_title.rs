@@ -23,6 +23,7 @@ const TEXT_GAP: f64 = 8.0;
 const LINE_HEIGHT: f64 = 15.0;
 /// The minimum width at which a truncated text is still shown.
 const MIN_TRUNCATED_WIDTH: f64 = 70.0;
+const IN_MEMORY: &str = "in memory";
 
 /// Adds the state and the settings of a stream. `arrow_xs` are the x coordinates at which arrows cross its
 /// title line.
@@ -168,6 +169,11 @@ fn settings(
     if cx.flow_view != FlowView::Off && is_copy && cx.feeds_into(stream).all(|it| it.has_filter()) {
         words.insert(0, "filtered".to_owned());
     }
+    // The storage explains why a stream without a running server has lost its messages.
+    if stream_row.is_offline && config.storage == Storage::Memory {
+        words.retain(|it| it != IN_MEMORY);
+        words.insert(0, IN_MEMORY.to_owned());
+    }
     // Around a hub, the topic is where messages go, so the most important fact is enough.
     if cx.is_plain_around_hub() {
         words.truncate(1);
@@ -301,7 +307,7 @@ fn stream_words(
     }
     words.extend(replicas);
     if config.storage == Storage::Memory {
-        words.push("in memory".to_owned());
+        words.push(IN_MEMORY.to_owned());
     }
     words
 }

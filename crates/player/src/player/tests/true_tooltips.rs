@@ -421,6 +421,7 @@ fn a_dead_server_has_nothing_of_a_stream_in_memory() {
     player.dispatch(PlayerCommand::Fold(ClusterId::FIRST));
     let row = player.stream_row("M");
     assert!(row.message_cells().all(|it| !it.kind.is_held()), "{row:?}");
+    assert!(row.kind[0].text.starts_with("in memory"), "the reason comes first: {:?}", row.kind);
     let stream = player.world().stream(ClusterId::FIRST, "M").unwrap();
     let with_log = windtunnel_query::streams::stream_content::last_seq_with_log;
     assert!(stream.replicas.iter().all(|it| with_log(it) == 0));
