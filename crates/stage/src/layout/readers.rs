@@ -21,6 +21,8 @@ const SHARE_BEFORE_CORRIDOR: f64 = 0.68;
 /// The minimum width of a stream whose lanes have their names at the left, and their apps at the right too.
 const MIN_WIDTH_FOR_NAMES: f64 = 480.0;
 const MIN_WIDTH_FOR_APPS: f64 = 580.0;
+/// The minimum width of a stream in which a card beside the name of the only lane has room for its own name.
+const MIN_WIDTH_FOR_INLINE_APPS: f64 = 190.0;
 /// The width of the names of lanes, if the stream's name and its rule stand above them.
 const TITLE_WIDTH: f64 = 124.0;
 /// The width of a card at the end of a lane, and the length of the arrow to it.
@@ -59,7 +61,8 @@ impl LaneApps {
                 .iter()
                 .any(|lane| apps.iter().any(|it| reads(cluster, *it, &lane.name)))
         };
-        if form.has_inline_apps && cluster.lane_count() == 1 && has_app(stream) {
+        let may_inline = form.has_inline_apps && width >= MIN_WIDTH_FOR_INLINE_APPS;
+        if may_inline && cluster.lane_count() == 1 && has_app(stream) {
             let is_wide = width >= MIN_WIDTH_FOR_APPS && stream.bucket().is_none();
             if is_wide { Self::AtEnd } else { Self::OnNameLine }
         } else if !stream.has_lanes() || cluster.lane_count() < 2 {

@@ -373,6 +373,8 @@ fn a_flow_that_returns_to_its_region_shows_its_filters_and_fits_beside_the_conso
     show(&mut player, "ORDERS_EU");
     let stage = resized(&mut player, BESIDE_CONSOLE).stage;
     assert_eq!((stage.bounds, stage.apps.len()), (stage.window, 3));
+    let on_phone = resized(&mut player, PHONE).stage;
+    assert!(on_phone.apps.iter().any(|app| app.name.text == "florist"));
     assert_no_findings(found);
 }
 
