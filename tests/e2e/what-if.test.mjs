@@ -142,7 +142,8 @@ test("a wrong value says what would be right, and equal damage is marked in both
   await field.fill("soon");
   await field.press("Enter");
   await expect(page.getByRole("alert").filter({ hasText: "such as 250 ms" })).toBeVisible();
-  await field.fill("5 ms");
+  // So little that no one would notice it in a publish.
+  await field.fill("1 ms");
   await field.press("Enter");
   await expect(marks(page)).toHaveText(["3 lost", "3 lost"]);
 });
