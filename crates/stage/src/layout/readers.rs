@@ -137,7 +137,9 @@ pub(super) fn place(
     let frame = place.rect;
     let share = match stream.needs {
         needs if cluster.has_corridor && (needs.is_origin || needs.is_copy) => {
-            SHARE_BEFORE_CORRIDOR
+            // Below a narrow stream, a card needs more than that for its name.
+            let cards = apps.iter().map(|slot| min_card_width(&cluster.apps[*slot]) / frame.w);
+            cards.fold(SHARE_BEFORE_CORRIDOR, f64::max).min(1.0)
         }
         needs if needs.is_origin => 1.0 - SHARE_FOR_COPIES,
         _ => 1.0,
