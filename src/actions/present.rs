@@ -45,8 +45,8 @@ pub(crate) fn close_menu(overlays: Overlays) -> bool {
     has_context_menu || popover::close()
 }
 
-/// Closes what is in front: a dialog, a menu, a cut, the slide of a what-if, the panels, or the comparison that
-/// is being played. Returns false if nothing is open.
+/// Closes what is in front: a dialog, a menu, a cut, the slide of a what-if, the panels, or the comparison
+/// that is being played. Returns false if nothing is open.
 pub(crate) fn close_topmost(player: PlayerHandle, overlays: Overlays) -> bool {
     if let Some(dialog) = query::<web_sys::HtmlDialogElement>("dialog[open]") {
         dialog.close();

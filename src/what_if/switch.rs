@@ -54,7 +54,7 @@ pub(crate) fn RunSwitch() -> impl IntoView {
         })
     };
     let watched = Memo::new(move |_| {
-        player.what_if.read().watched.clone().filter(|_| names.read().is_none())
+        if names.read().is_some() { None } else { player.what_if.read().watched.clone() }
     });
     Effect::new(move || {
         // The button that opened the run is gone with its dialog.

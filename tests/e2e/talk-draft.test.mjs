@@ -12,8 +12,8 @@ import { drawn, started } from "./support/wait.mjs";
 test.use({ viewport: { width: 1280, height: 720 } });
 
 /**
- * In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. The long wait lets it
- * win before n2 is back, however slow the frames are.
+ * In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. The long wait lets
+ * it win before n2 is back, however slow the frames are.
  */
 const LOST_ORDERS = `fault partition n3 n1,n2 --silent
 sleep 10

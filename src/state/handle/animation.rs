@@ -11,8 +11,8 @@ use crate::state::slices::{now_ms, yield_to_browser};
 /// The most time that one animation frame plays, in milliseconds. A longer gap means that the page was
 /// hidden.
 const MAX_FRAME_GAP_MS: f64 = 100.0;
-/// The time between two updates of the console's output while something moves, in milliseconds. The drawn entries
-/// are printed again each time.
+/// The time between two updates of the console's output while something moves, in milliseconds. The drawn
+/// entries are printed again each time.
 const CONSOLE_INTERVAL_MS: f64 = 100.0;
 
 /// The time that the first animation frame plays, in milliseconds: one frame at 60 Hz.

@@ -42,8 +42,8 @@ impl Still {
     }
 }
 
-/// Returns the area of a thing. That of a stream includes its lanes and servers, whose labels and signs a ring
-/// would otherwise cross.
+/// Returns the area of a thing. That of a stream includes its lanes and servers, whose labels and signs a
+/// ring would otherwise cross.
 fn marked_area(stage: &Stage, entity: &Entity) -> Option<Rect> {
     let mut area = stage.place_of(entity)?;
     if let Some(row) = stage.stream_rows.iter().find(|row| row.entity == *entity) {

@@ -7,7 +7,7 @@ use crate::shape::Shape;
 
 /// Draws a table with its answers.
 pub fn status_table(view: &StatusTableView, lang: Option<&str>) -> Shape {
-    let lang = lang.filter(|_| !view.is_derived);
+    let lang = if view.is_derived { None } else { lang };
     let heading = |scope, text: &String| Shape::new("th").attr("scope", scope).text(text);
     let columns = Shape::new("tr")
         .child(heading("col", &view.title))
