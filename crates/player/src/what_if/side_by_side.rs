@@ -52,9 +52,12 @@ fn marked_area(stage: &Stage, entity: &Entity) -> Option<Rect> {
             row.replicas.iter().filter_map(|it| stage.place_of(&Entity::Server(it.server)));
         area = lanes.chain(servers).fold(area, |all, part| all.union(&part));
     }
-    for warning in stage.clusters.iter().flat_map(|cluster| &cluster.warning) {
-        if area.grow(RING_MARGIN).overlaps(&warning.rect) {
-            area = area.union(&warning.rect);
+    for cluster in &stage.clusters {
+        let badges = cluster.harm.iter().map(|badge| badge.pill.rect);
+        for plate in cluster.warning.iter().map(|warning| warning.rect).chain(badges) {
+            if area.grow(RING_MARGIN).overlaps(&plate) {
+                area = area.union(&plate);
+            }
         }
     }
     Some(area)

@@ -134,6 +134,16 @@ fn a_fault_is_added_to_both_runs_and_survives_a_link_and_another_change() {
 }
 
 #[test]
+fn a_duplicate_does_not_hide_that_one_run_ends_out_of_service() {
+    let mut page = Page::for_lesson("talks/leader-dies-before-the-ack.md");
+    page.choose("R5");
+    page.command(WhatIf::invite_action);
+    page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
+    assert_contains(&page.sentence(), "stored twice");
+    assert_contains(&page.what_if.model().slide.unwrap().answer.unwrap().details.join(" "), "out of service");
+}
+
+#[test]
 fn a_fault_in_the_changed_run_hits_the_same_role_in_the_original() {
     let mut page = Page::after_a_kill();
     page.choose("R5");

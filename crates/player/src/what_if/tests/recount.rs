@@ -237,8 +237,8 @@ fn check(sentence: &str, runs: [&SettledRun; 2]) -> Result<bool, String> {
     Ok(true)
 }
 
-/// Checks every `stride`th change of a talk's menu, and returns the mistakes.
-fn check_talk(file: &str, stride: usize) -> Vec<String> {
+/// Checks every change of a talk's menu, and returns the mistakes.
+fn check_talk(file: &str) -> Vec<String> {
     let page = Page::open(SessionSource::Lesson(read_lesson(file), LessonStart::Step(0)));
     let source = RunSource::from_player(&page.player).unwrap();
     let script = Arc::new(Script::from_run((*source.run).clone()).unwrap());
@@ -249,7 +249,7 @@ fn check_talk(file: &str, stride: usize) -> Vec<String> {
     let targets = page.what_if.menu(&page.player).rows.into_iter().flat_map(|row| row.targets);
     let mut mistakes = Vec::new();
     let mut answers = Vec::new();
-    for choice in targets.flat_map(|target| target.choices).step_by(stride) {
+    for choice in targets.flat_map(|target| target.choices) {
         let question = choice.change.question(&source.run);
         let repeated = Repeat::run_to_end(Arc::clone(&script), Some(&choice.change)).unwrap();
         let changed = settle(
@@ -290,11 +290,10 @@ fn describe(verdict: &Verdict) -> String {
 
 /// Checks one of two halves of the talks, so that both can run at once.
 fn check_talks(half: usize) {
-    let stride = (4 / windtunnel_testing::sweep_size(4)) as usize;
     let mut mistakes = Vec::new();
     for path in windtunnel_testing::files_in("content/talks", ".md").iter().skip(half).step_by(2) {
         mistakes
-            .extend(check_talk(&format!("talks/{}", path.file_name().unwrap().display()), stride));
+            .extend(check_talk(&format!("talks/{}", path.file_name().unwrap().display())));
     }
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
 }
