@@ -1,6 +1,7 @@
 //! Sentences for the notes of clients: their calls, the results, their work.
 
 use windtunnel_console::TRACE_INBOX_PREFIX;
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::client::user_program::ProgramNote;
 use windtunnel_engine::client::{self, Answer, Behaviour, Call, CallOutcome, Task};
 use windtunnel_engine::kernel::CloseReason;
@@ -143,7 +144,7 @@ fn describe_behaviour(
         [] if behaviour.is_running() => {
             out.text(&format!(" is now {}", super::kv::kind(behaviour.kind())))
         }
-        [] => out.text(&format!(" is {}, switched off", super::kv::kind(behaviour.kind()))),
+        [] => out.text(&format!(" is {}, {SWITCHED_OFF}", super::kv::kind(behaviour.kind()))),
         changes => out.text(" ").text(&describe_changes(changes)),
     }
 }

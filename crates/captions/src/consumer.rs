@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_diagnosis::cause::hold;
+use windtunnel_diagnosis::cause::state::ACK_PENDING;
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::server::{ConsumerNote, Delivery, Redelivery};
@@ -96,7 +97,7 @@ pub(crate) fn note(
             client(out, reply).text(", which is no longer listening")
         }
         ConsumerNote::Stalled { pending } => out.text(&format!(
-            " is {}, with {} awaiting an ack",
+            " is {}, with {} {ACK_PENDING}",
             hold::labels(Hold::MaxAckPending(*pending))[0],
             count(*pending, "message")
         )),

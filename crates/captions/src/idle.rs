@@ -1,5 +1,6 @@
 //! Captions that are not about an event: the start of a run, and a press that did nothing.
 
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::client::{Activity, Client};
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::World;
@@ -58,7 +59,7 @@ pub fn beginning(names: Names<'_>, invites: bool) -> Caption {
         Some(leader) => {
             out.process(names, leader).text(" leads ").stream(stream.cluster, stream.name)
         }
-        None => out.stream(stream.cluster, stream.name).text(" has no leader"),
+        None => out.stream(stream.cluster, stream.name).text(&format!(" has {NO_LEADER}")),
     };
     out.text(if invites { closing } else { "" }).build()
 }

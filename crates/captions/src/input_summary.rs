@@ -1,6 +1,7 @@
 //! Short descriptions of inputs, for the list of branches and for the actions of a lesson.
 
 use windtunnel_console::describe_growth;
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::world::Input;
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_text::{capitalized, list};
@@ -26,7 +27,7 @@ pub fn describe_input(input: &Input) -> String {
         Input::SetBehaviour { client, behaviour } if behaviour.is_running() => {
             format!("{client} becomes a {}", behaviour.kind())
         }
-        Input::SetBehaviour { client, .. } => format!("{client} is switched off"),
+        Input::SetBehaviour { client, .. } => format!("{client} is {SWITCHED_OFF}"),
         Input::ChangeSetting { client, setting, value } => {
             format!("{client} {}", describe_changes(&[(setting, value.clone())]))
         }

@@ -1,5 +1,6 @@
 //! Sentences for the use of key-value buckets by applications.
 
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::client::kv::{KvError, KvResult, Op, OpKind, Operation};
 use windtunnel_engine::client::{KvAppEvent, StepDown};
 use windtunnel_model::caption_builder::CaptionBuilder;
@@ -79,7 +80,7 @@ pub(crate) fn app_event(out: CaptionBuilder, event: &KvAppEvent) -> CaptionBuild
         }
         KvAppEvent::StepsDown(why) => {
             out.fault().text(" is no longer the leader: ").text(&match why {
-                StepDown::SwitchedOff => "it is switched off".to_owned(),
+                StepDown::SwitchedOff => format!("it is {SWITCHED_OFF}"),
                 StepDown::NotRenewed(span) => format!("it could not renew its key for {span}"),
                 StepDown::Rejected(error) => error.to_string(),
             })

@@ -1,5 +1,6 @@
 //! The words for servers and regions that faults keep out of reach. Waiting for those is of no use.
 
+use windtunnel_diagnosis::cause::state::CUT_OFF;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::world::{ClusterId, World};
 
@@ -10,11 +11,11 @@ pub(super) fn describe_cut(world: &World, client: ProcId, server: ProcId) -> Str
     let home = world.home_of(client).filter(|home| world.home_of(server) != Some(*home));
     match home.and_then(|home| world.topology().cluster(home)) {
         Some(home) => format!(
-            "{name} in {} is cut off from {}: heal the link or move the app there",
+            "{name} in {} is {CUT_OFF} from {}: heal the link or move the app there",
             home.name,
             world.cluster_name(server)
         ),
-        None => format!("{name} is cut off from its servers"),
+        None => format!("{name} is {CUT_OFF} from its servers"),
     }
 }
 

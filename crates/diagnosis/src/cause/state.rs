@@ -1,5 +1,6 @@
-//! The wording of each state, shared by the stage, its tooltips and legend, the inspector and statuses. The
-//! states of harm have theirs in `Count::state`, and those of a process in `ProcState::name`.
+//! The wording of each state, shared by the stage, its tooltips and legend, captions, the inspector and
+//! statuses. The states of harm have theirs in `Count::state`, and those of a process in
+//! `ProcState::name`.
 
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::MessageStatus;

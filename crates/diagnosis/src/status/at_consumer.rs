@@ -10,6 +10,7 @@ use windtunnel_engine::world::{
 };
 use windtunnel_text::times;
 
+use crate::cause::state::{NO_LEADER, REDELIVERY};
 use crate::cause::status::{
     describe_filtered_out, describe_final, describe_max_deliver, describe_start,
 };
@@ -137,7 +138,7 @@ impl AtConsumer<'_> {
                 format!("Waiting because {}.", self.describe_hold(hold))
             }
             MessageStatus::Waiting(None) if self.view.leader().is_none() => {
-                "Waiting because the consumer has no leader.".to_owned()
+                format!("Waiting because the consumer has {NO_LEADER}.")
             }
             MessageStatus::Waiting(None) => "Waiting to be delivered.".to_owned(),
             MessageStatus::AckPending { wait, is_last_delivery, has_nak, holder } => {
@@ -196,9 +197,9 @@ impl AtConsumer<'_> {
             let best = self.view.best();
             return match best.and_then(|it| it.consumer.hold(now, DeliveryKind::Redelivery)) {
                 Some(hold) => {
-                    format!("It is due for redelivery, but {}.", self.describe_hold(hold))
+                    format!("It is {REDELIVERY}, but {}.", self.describe_hold(hold))
                 }
-                None => "It is due for redelivery.".to_owned(),
+                None => format!("It is {REDELIVERY}."),
             };
         }
         state::describe_wait(has_nak, wait.deadline.map(|end| end.since(now)))

@@ -102,7 +102,7 @@ fn badges(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Vec<Ba
     }
     let lags = replica_lags(names, view);
     if lags.contains(&None) {
-        badges.push(badge("a replica has diverged", Tone::Fault));
+        badges.push(badge(format!("a replica has {DIVERGED}"), Tone::Fault));
     }
     let lag = lags.into_iter().flatten().max().unwrap_or(0);
     if lag > 0 {

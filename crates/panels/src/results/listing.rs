@@ -1,5 +1,6 @@
 //! The details behind a count or a chart, as a table in which each row links to its moment.
 
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::results::{
     CountedMessage, Downtime, Period, Placement, PublishOutcome, TrackedMessage,
@@ -107,7 +108,7 @@ impl Runs {
 fn period_row(period: &Period) -> ListingRow {
     let length = period_length(period);
     let mut what = match (&period.client, &*period.stream) {
-        (None, _) => format!("It had no leader for {length}."),
+        (None, _) => format!("It had {NO_LEADER} for {length}."),
         (Some(_), "") => format!("No stream listened on its subject for {length}."),
         (Some(_), stream) => format!("Its publishes to {stream} failed for {length}."),
     };

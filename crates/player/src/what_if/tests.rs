@@ -140,7 +140,10 @@ fn a_duplicate_does_not_hide_that_one_run_ends_out_of_service() {
     page.command(WhatIf::invite_action);
     page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
     assert_contains(&page.sentence(), "stored twice");
-    assert_contains(&page.what_if.model().slide.unwrap().answer.unwrap().details.join(" "), "out of service");
+    assert_contains(
+        &page.what_if.model().slide.unwrap().answer.unwrap().details.join(" "),
+        "out of service",
+    );
 }
 
 #[test]

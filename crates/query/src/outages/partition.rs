@@ -1,5 +1,6 @@
 //! Many faults that are one to a reader: the cut or blocked links of a partition, or the servers of a region.
 
+use windtunnel_diagnosis::cause::state::CUT_OFF;
 use windtunnel_engine::world::faults::{BLACK_HOLE, CUT};
 use windtunnel_engine::world::{ClusterId, Fault, World};
 use windtunnel_text::list;
@@ -57,7 +58,7 @@ pub fn partitions(
                 list(&names)
             };
             let are = if smaller.len() == 1 { "is" } else { "are" };
-            let text = format!("{} {are} cut off from {}", names(smaller), names(larger));
+            let text = format!("{} {are} {CUT_OFF} from {}", names(smaller), names(larger));
             found.push(Partition { links, text });
         }
     }

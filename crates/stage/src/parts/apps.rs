@@ -276,9 +276,9 @@ fn cut_off_words(cx: StageContext<'_>, place: &AppPlace) -> Option<String> {
     let server = world.connected_to(place.process)?;
     let name = world.short_name(server);
     if world.is_cut_off(place.process, server) {
-        return Some(format!("cut off from {name}"));
+        return Some(format!("{CUT_OFF} from {name}"));
     }
-    is_cut_off(world, world.cluster_of(server)?, server).then(|| format!("{name} is cut off"))
+    is_cut_off(world, world.cluster_of(server)?, server).then(|| format!("{name} is {CUT_OFF}"))
 }
 
 /// Returns whether an app sent its last request over an earlier connection. That ack would pass for the

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use windtunnel_diagnosis::cause::state::CUT_OFF;
 use windtunnel_engine::kernel::{ProcId, ProcState, Span};
 use windtunnel_engine::world::{ClusterId, StreamView};
 use windtunnel_model::{
@@ -279,11 +280,11 @@ fn region_status(cx: StageContext<'_>, cluster: ClusterId) -> RegionStatus {
     if up > 0 && leaderless > 0 {
         words.push(format!("{} without a leader", count(leaderless as u64, "stream")));
     } else if up > 0 && !cut_off.is_empty() {
-        words.push(format!("{} cut off", list(&cut_off)));
+        words.push(format!("{} {CUT_OFF}", list(&cut_off)));
     } else if let Some(first) = silent.first() {
         words.push(match silent.len() {
             1 => format!("nothing from {}", cx.names.cluster(*first)),
-            _ if up > 0 && is_cut_off_from_all() => "cut off from the others".to_owned(),
+            _ if up > 0 && is_cut_off_from_all() => format!("{CUT_OFF} from the others"),
             several => format!("nothing from {several} regions"),
         });
     } else if orphaned > 0 {

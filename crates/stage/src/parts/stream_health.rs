@@ -63,8 +63,8 @@ pub(super) fn problem(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> 
 pub(super) fn diverged(names: Names<'_>, stream: &StreamView<'_>) -> Vec<String> {
     let long = match names.world().diverged_replicas(stream).as_slice() {
         [] => return Vec::new(),
-        [only] => format!("{} has diverged", names.world().short_name(only.server)),
-        several => format!("{} replicas have diverged", several.len()),
+        [only] => format!("{} has {DIVERGED}", names.world().short_name(only.server)),
+        several => format!("{} replicas have {DIVERGED}", several.len()),
     };
     vec![long, DIVERGED.to_owned()]
 }

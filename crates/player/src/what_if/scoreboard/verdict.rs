@@ -88,7 +88,8 @@ impl Verdict {
             // A loss often explains a standstill, but a duplicate would only hide it.
             let is_stop = |it: &&Finding| it.rank == Rank::Stop && it.worse == main.worse;
             if main.rank == Rank::Duplicate {
-                sentences.extend(differences.iter().find(is_stop).map(|stop| writer.sentence(stop)));
+                sentences
+                    .extend(differences.iter().find(is_stop).map(|stop| writer.sentence(stop)));
             }
             if let Some(stream) = sight.as_ref().and_then(|it| it.leaderless.as_ref()) {
                 let run = if main.worse == Some(CHANGED) { "With the change" } else { "As it ran" };

@@ -292,8 +292,7 @@ fn describe(verdict: &Verdict) -> String {
 fn check_talks(half: usize) {
     let mut mistakes = Vec::new();
     for path in windtunnel_testing::files_in("content/talks", ".md").iter().skip(half).step_by(2) {
-        mistakes
-            .extend(check_talk(&format!("talks/{}", path.file_name().unwrap().display())));
+        mistakes.extend(check_talk(&format!("talks/{}", path.file_name().unwrap().display())));
     }
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
 }
