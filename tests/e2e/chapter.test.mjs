@@ -86,6 +86,8 @@ test("a chapter fits a phone, shows its code and its HTML, and works offline", a
 
   await test.step("offline, a press has its effect, and the experiment runs untouched", async () => {
     await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
+    // A page from before the service worker may still download the simulator from the host.
+    await page.goto("about:blank");
     await host.stop();
     await page.goto(host.url + CHAPTER);
     const race = await scrollTo("race");
