@@ -165,7 +165,8 @@ fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
 pub(crate) fn describe_id(id: &str, left: Option<Span>) -> String {
     match left.map(time_left) {
         Some(left) => format!(
-            "The stream remembers the ID `{id}` for another {left}. Until then, it does not store a retry."
+            "With its present duplicate window, the stream remembers the ID `{id}` for another {left}, and \
+             stores no retry until then."
         ),
         None => {
             format!("The duplicate window has passed, so the stream has forgotten the ID `{id}`.")

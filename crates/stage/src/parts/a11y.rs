@@ -144,6 +144,7 @@ pub(super) fn app(names: Names<'_>, pill: &AppPill) -> String {
         Some(server) => format!("connected to {}", names.name(server)),
         None => "not connected".to_owned(),
     });
+    parts.dedup();
     if let Some(received) = pill.received {
         parts.push(format!("{} received", count(received, "message")));
     }

@@ -2,9 +2,9 @@
 
 use windtunnel_diagnosis::cause::state::CUT_OFF;
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::kernel::{EventKind, ProcState};
+use windtunnel_engine::kernel::{EventKind, ProcId, ProcState};
 use windtunnel_engine::nats::subject;
-use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView};
+use windtunnel_engine::world::{ClientSpec, ClusterId, Role, StreamView, World};
 use windtunnel_lesson::LookOf;
 use windtunnel_model::{
     AppButton, AppCount, AppPill, Icon, Label, Pill, Point, Rect, Stage, TextStyle, Tone,
@@ -204,6 +204,9 @@ fn details(cx: StageContext<'_>, place: &AppPlace, shown: String) -> Vec<String>
     let cut_off = cut_off_words(cx, place);
     let mut details = Vec::new();
     match world.client(place.process).and_then(activity::describe) {
+        Some(activity) if outage_words(world, place.process) == Some(&shown) => {
+            details.extend([activity, shown]);
+        }
         Some(activity) => details.push(activity),
         // The words for its transfer follow, and a client that is down has no activity.
         None if matches!(place.holding, Some(Holding::Object(_)))
@@ -246,9 +249,7 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
     // A subject or an earlier result would make an app in a dead region look healthy.
     let looks_healthy =
         tone == Tone::Ack || (tone == Tone::Muted && client.is_some_and(|it| it.app().is_none()));
-    if looks_healthy && world.app_outage(process).is_some() {
-        let text =
-            if world.connected_to(process).is_some() { "no server" } else { "not connected" };
+    if looks_healthy && let Some(text) = outage_words(world, process) {
         return (text.to_owned(), Tone::Muted);
     }
     if cx.is_figure
@@ -264,6 +265,12 @@ fn status(cx: StageContext<'_>, place: &AppPlace, width: f64) -> (String, Tone) 
         }
         None => (activity_line(cx.names, process, width), tone),
     }
+}
+
+/// Returns the words for an app that has no working server.
+fn outage_words(world: &World, app: ProcId) -> Option<&'static str> {
+    world.app_outage(app)?;
+    Some(if world.connected_to(app).is_some() { "no server" } else { "not connected" })
 }
 
 /// Returns the words for a running app whose server cannot reach a majority of its cluster, or that cannot
