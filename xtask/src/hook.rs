@@ -66,7 +66,7 @@ fn join_style_sheets(sh: &Shell, folder: &Path) -> Result<()> {
     let names: Vec<&str> = html.lines().filter_map(style_sheet).collect();
     let mut css = String::new();
     for name in &names {
-        css += &without_comments(&sh.read_file(folder.join(name))?);
+        css += &compact(&sh.read_file(folder.join(name))?);
         sh.remove_path(folder.join(name))?;
     }
     css += &plain_colours(&css);
@@ -101,9 +101,12 @@ fn plain_colours(css: &str) -> String {
     )
 }
 
-/// Removes the comments of a style sheet, because every page waits for it before it shows anything.
-fn without_comments(css: &str) -> String {
-    css.split("*/").map(|part| part.split_once("/*").map_or(part, |(rules, _)| rules)).collect()
+/// Removes the comments and the indentation of a style sheet, because every page waits for it before it shows
+/// anything.
+fn compact(css: &str) -> String {
+    let parts = css.split("*/").map(|part| part.split_once("/*").map_or(part, |(rules, _)| rules));
+    let rules: String = parts.collect();
+    rules.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
 }
 
 /// Returns the file that a line links to, if it is a style sheet for all media as Trunk writes it.
