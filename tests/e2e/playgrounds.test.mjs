@@ -139,7 +139,9 @@ test("radio buttons, files, sliders and switches act on their playgrounds, and f
     await reach(page, radio(page, "orders.>"));
     await page.keyboard.press("ArrowRight");
     await press(page, "Recreate");
-    await expect(lane(page, "audit")).toHaveAccessibleName(/message 1: filtered out; message 2: done/);
+    await expect(lane(page, "audit")).toHaveAccessibleName(
+      /message 1: filtered out; message 2: acknowledged/,
+    );
     await lane(page, "audit").click();
     await expect(inspector(page)).toContainText("orders.paid");
   });

@@ -102,8 +102,8 @@ test("a draft keeps its kind and its tick, whatever happens to the others", asyn
   await expect(page.getByRole("checkbox", { name: "Beta" })).not.toBeChecked();
   const folder = folderWith({});
   await downloadInto(page, folder);
-  const manifest = readFileSync(join(folder, "imsmanifest.xml"), "utf8");
-  expect(manifest.match(/Alpha|Beta|Gamma/g)).toEqual(["Gamma", "Alpha"]);
+  const launchPage = readFileSync(join(folder, "course.html"), "utf8");
+  expect(launchPage.match(/(?<=<option[^>]*>)(Alpha|Beta|Gamma)/g)).toEqual(["Gamma", "Alpha"]);
 });
 
 test("a figure gets no tick while it has a likely mistake or an error", async ({ page }) => {

@@ -106,7 +106,12 @@ fn plain_colours(css: &str) -> String {
 fn compact(css: &str) -> String {
     let parts = css.split("*/").map(|part| part.split_once("/*").map_or(part, |(rules, _)| rules));
     let rules: String = parts.collect();
-    rules.lines().map(str::trim).filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
+    rules
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .flat_map(|line| [line, "\n"])
+        .collect()
 }
 
 /// Returns the file that a line links to, if it is a style sheet for all media as Trunk writes it.
