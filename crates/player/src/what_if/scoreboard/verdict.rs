@@ -79,18 +79,18 @@ impl Verdict {
         let sight = main.and_then(|finding| sight(finding, runs));
         if let Some(main) = main {
             sentences.push(writer.sentence(main));
-            let mut details = [writer.cause(main), writer.trade_off(main, &differences)];
-            // The question is about the changed run, so its price comes before the trouble of the original.
-            if main.worse == Some(ORIGINAL) {
-                details.reverse();
-            }
-            sentences.extend(details.into_iter().flatten());
             // A loss often explains a standstill, but a duplicate would only hide it.
             let is_stop = |it: &&Finding| it.rank == Rank::Stop && it.worse == main.worse;
             if main.rank == Rank::Duplicate {
                 sentences
                     .extend(differences.iter().find(is_stop).map(|stop| writer.sentence(stop)));
             }
+            let mut details = [writer.cause(main), writer.trade_off(main, &differences)];
+            // The question is about the changed run, so its price comes before the trouble of the original.
+            if main.worse == Some(ORIGINAL) {
+                details.reverse();
+            }
+            sentences.extend(details.into_iter().flatten());
             if let Some(stream) = sight.as_ref().and_then(|it| it.leaderless.as_ref()) {
                 let run = if main.worse == Some(CHANGED) { "With the change" } else { "As it ran" };
                 sentences
