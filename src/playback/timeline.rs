@@ -28,8 +28,15 @@ pub(crate) fn Timeline(node_ref: NodeRef<Div>) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let events = Memo::new(move |_| player.model.read().playback.events.clone());
     let value = Memo::new(move |_| (player.model.read().playback.fraction * STEPS).round());
+    let position = Memo::new(move |_| player.model.read().playback.position);
     let now = Memo::new(move |_| {
-        let current = events.with(|events| events.iter().find(|event| event.now)?.caption.clone());
+        let current = events.with(|events| {
+            let event = events.iter().find(|event| event.now)?;
+            let caption = event.caption.clone()?;
+            // The number in a mark's caption is that of its own moment, and harm may have grown since.
+            let is_outdated = event.fault && event.position < position.get();
+            Some(if is_outdated { format!("Earlier: {caption}") } else { caption })
+        });
         let words = if value.get() > 0.0 { "Routine traffic" } else { "The beginning" };
         current.unwrap_or_else(|| words.to_owned())
     });
