@@ -22,7 +22,7 @@ use crate::explanation::Remedy;
 use crate::find::sourcing::region_for_mirror;
 use crate::stream_ref::{
     StreamRef, add_domain, add_region, example_subject, first_sample_step, free_subject,
-    is_subject_taken, unmatched_sample,
+    is_subject_taken, passes_filters, unmatched_sample,
 };
 
 /// Returns the remedies for a cause that is not resolved, the likeliest first.
@@ -39,9 +39,7 @@ pub(crate) fn remedies(cause: &Cause, world: &World) -> Vec<Remedy> {
             stream,
             wanted: Wanted::Subject(subject),
             fate: Fate::NotSeen,
-        }) if !subject.contains(['*', '>']) => {
-            existing(stream, world).and_then(|stream| stream.publish(subject))
-        }
+        }) if !subject.contains(['*', '>']) => for_unseen_subject(stream, subject, world),
         Cause::Subscription(SubscriptionCause::NothingPublished { subject, .. }) => {
             let sample = example_subject(subject);
             let line = LineBuilder::new("nats pub").template_arg(&sample).arg("sample").build();
@@ -70,6 +68,18 @@ pub(crate) fn remedies(cause: &Cause, world: &World) -> Vec<Remedy> {
 /// Returns the present reference to a stream, if that still exists.
 fn existing(stream: &StreamRef, world: &World) -> Option<StreamRef> {
     Some(StreamRef::from_view(world, &stream.find(world)?))
+}
+
+/// Returns the remedy that publishes to `subject`, unless the stream copies with filters that exclude it.
+fn for_unseen_subject(stream: &StreamRef, subject: &str, world: &World) -> Option<Remedy> {
+    let view = stream.find(world)?;
+    let is_filtered_out = view.origins().all(|origin| {
+        !passes_filters(&Vec::from_iter(origin.filters().map(str::to_owned)), subject)
+    });
+    if view.subjects().is_empty() && is_filtered_out {
+        return None;
+    }
+    StreamRef::from_view(world, &view).publish(subject)
 }
 
 fn for_outage(outage: &Outage, dark_region: Option<ClusterId>, world: &World) -> Option<Remedy> {
