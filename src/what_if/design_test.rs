@@ -168,7 +168,7 @@ fn stops_view(player: PlayerHandle, group: &StopGroup) -> AnyView {
     .into_any()
 }
 
-fn damage_view(NewDamage { label, parts }: &NewDamage) -> AnyView {
+fn damage_view(NewDamage { label, parts, .. }: &NewDamage) -> AnyView {
     let total = grouped(parts.iter().map(|(_, number)| number).sum());
     let part = |(name, number): &(Option<String>, u64)| {
         let text = format!("{}: {}", name.as_ref()?, grouped(*number));

@@ -141,7 +141,7 @@ fn a_duplicate_does_not_hide_that_one_run_ends_out_of_service() {
     page.play(PlayerCommand::ApplyInput(leader_crash(page.player.world())));
     assert_contains(&page.sentence(), "stored twice");
     assert_contains(
-        &page.what_if.model().slide.unwrap().answer.unwrap().details.join(" "),
+        &page.what_if.model().slide.unwrap().answer.unwrap().details[0],
         "out of service",
     );
 }

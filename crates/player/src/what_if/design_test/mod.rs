@@ -18,7 +18,6 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{Count, StreamKey};
 use windtunnel_model::controls::FlowChoices;
 use windtunnel_what_if::RecordedRun;
 
@@ -174,13 +173,7 @@ async fn run_all(world: World, results: &RefCell<Results>, meter: &Meter) -> Res
                 let after = Box::pin(SettledRun::new(&added, world, &BTreeSet::new(), meter)).await;
                 let stops = report::stops(services, &log.tallies, world.topology().clusters.len());
                 let damage = new_damage(&before, &after);
-                let new_harm = |stream: &StreamKey| {
-                    [&[Count::Lost, Count::LostButCopied][..], &Count::HARM].map(|counts| {
-                        let old = harm(&prepared.world, stream, counts);
-                        harm(&after.world, stream, counts).saturating_sub(old)
-                    })
-                };
-                let worst_hit = report::worst_hit(services, &log.tallies, new_harm);
+                let worst_hit = report::worst_hit(services, &log.tallies, &damage);
                 let row = TestRow { label, detail, stops, damage, unreachable, worst_hit };
                 results.borrow_mut().rows.push((Arc::new(row), after.source));
             }
@@ -189,12 +182,6 @@ async fn run_all(world: World, results: &RefCell<Results>, meter: &Meter) -> Res
         results.borrow_mut().done += 1;
     }
     Ok(())
-}
-
-/// Returns the number of a stream's messages that are in these counts.
-fn harm(world: &World, stream: &StreamKey, counts: &[Count]) -> u64 {
-    let own = world.harmed_streams().filter(|(key, _)| *key == stream);
-    own.flat_map(|(_, harm)| counts.iter().map(|count| harm.affected(*count))).sum()
 }
 
 /// Returns the part of a subject's run that follows the user's.

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_engine::world::forecast::SETTLING_LIMIT;
-use windtunnel_engine::world::results::StreamKey;
 use windtunnel_text::{count, grouped, list};
 
 use super::run::{FAULT_ROUNDS, MAX_RECOVERY_ROUNDS, REPAIR_ROUND, Tally};
@@ -161,16 +160,16 @@ fn writer(service: &Service) -> Option<&str> {
     }
 }
 
-/// Returns the stream with the worst harm, or else the one with the longest stop. `harm` returns the numbers
-/// of a stream, the most serious first.
+/// Returns the stream with most of the first kind of damage, or else the one with the longest stop.
 pub(super) fn worst_hit(
     services: &[Service],
     tallies: &[Tally],
-    harm: impl Fn(&StreamKey) -> [u64; 2],
+    damage: &[NewDamage],
 ) -> Option<String> {
+    let damaged = damage.iter().find_map(|it| it.worst_stream.as_ref());
     let of_streams = services.iter().zip(tallies).filter_map(|(service, tally)| {
         let (key, path) = service.stream.as_ref()?;
-        Some(((harm(key), tally.failures, service.kind), path))
+        Some(((Some(key) == damaged, tally.failures, service.kind), path))
     });
     of_streams.max_by_key(|(rank, _)| *rank).map(|(_, path)| path.clone())
 }

@@ -333,8 +333,7 @@ fn a_watched_run_shows_and_tells_of_the_flow_that_has_lost_messages() {
     let lines = [
         "nats kv add PRICES --replicas 3",
         "cli-eu-west> nats kv add PRICES_EU --mirror PRICES --mirror-domain us-east",
-        "cli-eu-west> nats stream add VANS --subjects 'van.>' --storage memory --defaults",
-        "nats stream add AUDIT --defaults --source '{\"name\":\"VANS\",\"domain\":\"eu-west\"}'",
+        "cli-eu-west> nats stream add VANS --subjects 'van.>' --storage memory --replicas 3 --defaults",
         "app add publisher shop --set subject=$KV.PRICES.rose --set every=1s",
     ];
     let mut page = Page::with_design("empty-regions", &lines);

@@ -22,6 +22,8 @@ mod wording;
 
 use std::collections::BTreeSet;
 
+use windtunnel_engine::world::results::StreamKey;
+
 use super::settled::SettledRun;
 use names::Names;
 use reading::{Readings, RowSubject, RowValue};
@@ -71,6 +73,8 @@ pub struct NewDamage {
     pub label: &'static str,
     /// The number by which it has grown for each stream or app. The name is missing where it is clear.
     pub parts: Vec<(Option<String>, u64)>,
+    /// The stream that has the most of it, if that is known.
+    pub(super) worst_stream: Option<StreamKey>,
 }
 
 impl Scoreboard {
@@ -106,15 +110,20 @@ pub(super) fn new_damage(before: &SettledRun, after: &SettledRun) -> Vec<NewDama
     for row in rows_of(Group::Damage) {
         let earlier = (row.read)(before);
         let mut parts = Vec::new();
+        let mut streams = Vec::new();
         for (subject, value) in (row.read)(after) {
             let grown =
                 value.count().saturating_sub(earlier.get(&subject).map_or(0, RowValue::count));
             if grown > 0 {
                 parts.push((names.name(&subject), grown));
+                if let RowSubject::Stream(stream) | RowSubject::Consumer { stream, .. } = subject {
+                    streams.push((grown, stream));
+                }
             }
         }
         if !parts.is_empty() {
-            all.push(NewDamage { label: row.label, parts });
+            let worst_stream = streams.into_iter().max().map(|(_, stream)| stream);
+            all.push(NewDamage { label: row.label, parts, worst_stream });
         }
     }
     all
