@@ -1,5 +1,6 @@
 //! The words for a change of an app's settings, which captions and the list of inputs share.
 
+use windtunnel_diagnosis::cause::state::SWITCHED_OFF;
 use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::PER_SECOND;
 
@@ -21,7 +22,7 @@ pub(super) fn describe_changes<T: AsRef<str>>(changes: &[(T, String)]) -> String
             // An app decides which words mean "off".
             let mut app = Behaviour::default();
             let is_off = app.set("running", value).is_ok() && !app.is_running();
-            format!("is switched {}", if is_off { "off" } else { "on" })
+            format!("is {}", if is_off { SWITCHED_OFF } else { "switched on" })
         }
         [(name, value)] if name.as_ref() == PER_SECOND => match value.as_str() {
             "0" => "stops publishing".to_owned(),

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::state::{CUT_OFF, NO_CONTACT};
 use windtunnel_engine::client::{Activity, Call, object};
 use windtunnel_engine::kernel::{ProcId, ProcState, Time};
 use windtunnel_engine::world::forecast::{SourcingName, Unfinished};
@@ -53,7 +54,7 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
             let origin = origin_name(world, &view);
             let state = match Retry::for_copy(world, &view) {
                 Some(Retry::In(_)) => "is waiting to retry".to_owned(),
-                _ => format!("has no contact with {origin} yet"),
+                _ => format!("has {NO_CONTACT} with {origin} yet"),
             };
             describe_copy(world, &view, &state)
         }
@@ -124,9 +125,9 @@ pub(super) fn blocked(world: &World, work: &Unfinished) -> Option<Words> {
         Unfinished::Replica { stream, server } => {
             let leader = world.stream(stream.cluster, &stream.name)?.leader()?;
             let why = if world.is_cut_off(*server, leader) {
-                ": it is cut off from the leader"
+                format!(": it is {CUT_OFF} from the leader")
             } else {
-                ""
+                String::new()
             };
             let name = display_name(&stream.name);
             Words::named(format!("{} is behind on {name}{why}", world.short_name(*server)))

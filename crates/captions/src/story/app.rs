@@ -7,6 +7,7 @@ use windtunnel_engine::client::{
 };
 use windtunnel_engine::kernel::{CloseReason, EventKind, ProcId};
 use windtunnel_engine::nats::Message;
+use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{self, Role};
 use windtunnel_events::routine::is_retry;
 use windtunnel_query::events::notes::client_note;
@@ -193,7 +194,8 @@ fn receives<'a>(cx: &Context<'a>, app_call: AppCall<'a>, subject: &'a str) -> Op
     if subject.starts_with("$JS.EVENT.") && subject.contains("MAX_DELIVERIES") {
         return tell!(
             Topic::GivenUpAdvisory,
-            "{me} gets an advisory: a message has reached max deliver"
+            "{me} gets an advisory: a message has {}",
+            Word::Said(Count::GivenUp.state())
         );
     }
     match arrived.and_then(Delivery::from_message) {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::state::NO_CONTACT;
 use windtunnel_engine::client::{Call, CallOutcome, Delivery};
 use windtunnel_engine::jetstream::consumer::Hold;
 use windtunnel_engine::jetstream::sourcing::SourcingKind;
@@ -278,7 +279,7 @@ pub(super) fn sourcing<'a>(
             if before.is_some() {
                 return None;
             }
-            tell!(Topic::NoContact, "{} has no contact with {}", name, from)
+            tell!(Topic::NoContact, "{} has {} with {}", name, Word::Said(NO_CONTACT), from)
         }
         // Without this, messages would arrive and vanish for no visible reason.
         SourcingNote::Lost if let Some(later) = cx.arrived().and_then(Delivery::from_message) => {

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::state::DIVERGED;
 use windtunnel_engine::world::results::Count;
 use windtunnel_engine::world::{ClusterId, Role};
 use windtunnel_query::copies::fence::are_fenced;
@@ -60,11 +61,12 @@ pub(super) fn stored<'a>(
         let seq = Word::Number(seq);
         return tell!(
             Topic::SequenceDiffers,
-            "{} stores {} as message {}. The replica on {} has diverged: it keeps a different message {}",
+            "{} stores {} as message {}. The replica on {} has {}: it keeps a different message {}",
             cx.stream(stream),
             Word::The(subject),
             seq,
             Word::Who(replica.server),
+            Word::Said(DIVERGED),
             seq
         );
     }

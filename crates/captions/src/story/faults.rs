@@ -1,5 +1,6 @@
 //! Stories about faults and their ends. The same fault at several places is told once.
 
+use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::client::{Activity, Call, CallOutcome, Client, Note};
 use windtunnel_engine::jetstream::raft::RaftRole;
 use windtunnel_engine::kernel::{EventKind, Loss, OneShotFault, ProcId, ProcState};
@@ -251,8 +252,9 @@ fn server_crashes<'a>(cx: &Context<'a>, loss: Loss) -> Option<Template<'a>> {
     } else {
         tell!(
             Topic::CrashCausesOutage,
-            "{me} crashes, leaving {} with no leader and no majority to elect one",
-            stream
+            "{me} crashes, leaving {} with {} and no majority to elect one",
+            stream,
+            Word::Said(NO_LEADER)
         )
     }
 }

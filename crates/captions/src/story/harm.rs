@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
+use windtunnel_diagnosis::cause::state::DIVERGED;
 use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::world::bucket::BucketKind;
@@ -124,10 +125,11 @@ impl Sentence<'_> {
             (Count::LeftBehind, _) => self.left_behind(),
             (Count::StoredTwice, _) => self.stored_twice(),
             (Count::DoneTwice, cause) => {
-                let why =
-                    if *cause == HarmCause::StoredTwice { "stored twice" } else { "redelivered" };
+                let is_stored_twice = *cause == HarmCause::StoredTwice;
+                let why = if is_stored_twice { Count::StoredTwice } else { Count::DeliveredAgain };
+                let [state, why] = [Count::DoneTwice, why].map(Count::state);
                 let they_were = self.pick("it was", "they were");
-                self.passive(&format!("been processed twice, because {they_were} {why}"))
+                self.passive(&format!("been {state}, because {they_were} {why}"))
             }
             (Count::GivenUp, _) => self.given_up(),
             (Count::Repeated, _) => self.passive(
@@ -177,7 +179,7 @@ impl Sentence<'_> {
                     .text(&format!(" has lost {what}. "))
                     .process(world.past(), holder)
                     .text(&format!(
-                        " still has {them}, but the leader does not, so the replicas have diverged"
+                        " still has {them}, but the leader does not, so the replicas have {DIVERGED}"
                     ));
             }
             HarmCause::LastCopyGone => {
@@ -306,7 +308,7 @@ impl Sentence<'_> {
     }
 
     fn given_up(&self) -> CaptionBuilder {
-        let out = self.passive("reached max deliver");
+        let out = self.passive(Count::GivenUp.state());
         let Some(consumer) = &self.harm.consumer else { return out };
         out.text(", so the consumer ")
             .code(consumer)

@@ -1,6 +1,10 @@
 //! The topics of stories, the most important first. Weights are relative, so they are all in this one list:
 //! among the events of a step, or the steps of an action, those with the highest weights are shown.
 
+use windtunnel_diagnosis::cause::state::NO_CONTACT;
+use windtunnel_engine::kernel::ProcState;
+use windtunnel_engine::world::results::Count;
+
 use TopicLabel::{Fixed, OfProcess};
 
 /// The minimum weight of a story that is always noteworthy, even if its event is routine.
@@ -126,7 +130,7 @@ topics! {
     LosesPower => fault(93, OfProcess("loses power")),
     ProgramFails => fault(92, OfProcess("fails")),
     UpdateLost => fault(92, Fixed("update lost")),
-    DoneTwice => fault(92, Fixed("processed twice")),
+    DoneTwice => fault(92, Fixed(Count::DoneTwice.state())),
     AppLeads => normal(92, OfProcess("leads")),
     AppStepsDown => fault(91, OfProcess("steps down")),
     RetryAfterTimeout => fault(91, OfProcess("retries")).repeats(Topic::Retry),
@@ -134,10 +138,10 @@ topics! {
     ShutDown => normal(91, OfProcess("stops")),
     AppMoves => normal(91, OfProcess("moves")),
     FallbackSet => normal(91, Fixed("fallback")),
-    Paused => fault(90, OfProcess("paused")),
+    Paused => fault(90, OfProcess(ProcState::Paused.name())),
     WrongDigest => fault(90, Fixed("wrong digest")),
     UpdateTooLate => fault(90, Fixed("too late")),
-    StoredInTwoRegions => fault(90, Fixed("stored twice")),
+    StoredInTwoRegions => fault(90, Fixed(Count::StoredTwice.state())),
     NoResponders => fault(90, Fixed("no responders")),
     LinksCut => fault(90, Fixed("links cut")),
     LinkCut => fault(90, Fixed("link cut")),
@@ -270,7 +274,7 @@ topics! {
     AppSwitchedOn => normal(56, OfProcess("starts")),
     AppSwitchedOff => normal(56, OfProcess("stops")).repeats(Topic::AppSwitchedOn),
     AppChanges => normal(56, Fixed("new setting")),
-    NoContact => fault(54, Fixed("no contact")),
+    NoContact => fault(54, Fixed(NO_CONTACT)),
     Retransmitted => fault(52, Fixed("late")),
     Traced => normal(50, OfProcess("reports")),
     PassedToRegion => normal(50, Fixed("forwarded")),

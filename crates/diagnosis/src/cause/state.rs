@@ -36,6 +36,8 @@ pub const UNFLUSHED: &str = "not on disk";
 pub const NO_LEADER: &str = "no leader";
 /// A server that cannot reach a majority, or an app that cannot reach a working server.
 pub const CUT_OFF: &str = "cut off";
+/// A mirror or source that does not hear from its origin.
+pub const NO_CONTACT: &str = "no contact";
 /// A replica that has other messages than its stream.
 pub const DIVERGED: &str = "diverged";
 /// An app that the user has stopped.
