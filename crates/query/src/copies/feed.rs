@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use windtunnel_diagnosis::cause::state::NO_LEADER;
+use windtunnel_diagnosis::cause::state::{NO_CONTACT, NO_LEADER};
 use windtunnel_engine::jetstream::sourcing::{
     Phase, SourcingKind, origin, parse_source_header, source_id,
 };
@@ -13,6 +13,7 @@ use windtunnel_engine::world::results::CopyLog;
 use windtunnel_engine::world::{ClusterId, SourcingView, StreamView, World};
 use windtunnel_text::grouped;
 
+use super::lag;
 use super::promotion::{Promoted, origin_of};
 use crate::Entity;
 use crate::outages::retry::Retry;
@@ -62,7 +63,7 @@ impl FeedState {
             Self::Resuming => "asking again",
             Self::Stuck => "stuck",
             Self::Waiting => "waiting",
-            Self::Stalled | Self::Unreachable => "no contact",
+            Self::Stalled | Self::Unreachable => NO_CONTACT,
             Self::Superseded => "old origin",
             Self::Orphaned => "no origin",
             Self::Leaderless => NO_LEADER,
@@ -331,10 +332,7 @@ impl<'a> Feed<'a> {
 
     /// Describes the state with the lag, in texts of several lengths, the longest first.
     pub fn lag(&self) -> Vec<String> {
-        match self.retry {
-            Some(retry) => lag_while_waiting(retry, self.behind()),
-            None => lag(self.state, self.behind()),
-        }
+        lag::describe(&[self])
     }
 
     /// Returns the same texts, after some with the lag that the stream reports, if that is too small.
@@ -421,31 +419,5 @@ fn state(world: &World, view: Option<&SourcingView<'_>>, has_leader: bool) -> Fe
         (true, false) => FeedState::CatchingUp,
         (false, false) if has_had_contact => FeedState::Resuming,
         (false, false) => FeedState::Starting,
-    }
-}
-
-/// Describes the next attempt with the lag, in texts of several lengths, the longest first.
-pub fn lag_while_waiting(retry: Retry, behind: u64) -> Vec<String> {
-    let mut texts = retry.texts();
-    if behind > 0
-        && let Some(longest) = texts.first()
-    {
-        texts.insert(0, format!("{longest} · {} behind", grouped(behind)));
-    }
-    texts
-}
-
-/// Describes a state with the lag, in texts of several lengths, the longest first.
-pub fn lag(state: FeedState, behind: u64) -> Vec<String> {
-    let word = state.word().to_owned();
-    let lacks = format!("{} behind", grouped(behind));
-    match state {
-        FeedState::CatchingUp if behind > 0 => vec![lacks],
-        FeedState::Resuming | FeedState::Stuck | FeedState::Stalled | FeedState::Unreachable
-            if behind > 0 =>
-        {
-            vec![format!("{word} · {lacks}"), word]
-        }
-        _ => vec![word],
     }
 }

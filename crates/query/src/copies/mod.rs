@@ -2,4 +2,5 @@
 
 pub mod feed;
 pub mod fence;
+pub mod lag;
 pub mod promotion;

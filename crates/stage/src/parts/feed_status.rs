@@ -2,12 +2,10 @@
 
 use windtunnel_engine::world::StreamView;
 use windtunnel_model::Tone;
-use windtunnel_query::copies::feed::{Feed, FeedState, lag, lag_while_waiting};
-use windtunnel_query::streams::stream_content::{
-    StoredMessage, Stream, last_seq, last_seq_with_log,
-};
+use windtunnel_query::copies::feed::{Feed, FeedState};
+use windtunnel_query::copies::lag;
+use windtunnel_query::streams::stream_content::{StoredMessage, Stream};
 use windtunnel_query::streams::stream_move::Move;
-use windtunnel_text::grouped;
 
 use super::StageContext;
 use super::stream_health::problem;
@@ -26,19 +24,6 @@ pub(super) fn status_texts(
         return Some((vec![format!("moving to {to}"), "moving".to_owned()], Tone::Muted));
     }
     let feeds: Vec<&Feed<'_>> = cx.feeds_into(stream).collect();
-    // Messages in the logs of its servers have arrived, and will be stored in a moment, so they do not count
-    // as behind.
-    let in_log = stream
-        .best()
-        .map_or(0, |best| last_seq_with_log(best).saturating_sub(last_seq(best.stream)));
-    let behind: u64 = feeds.iter().map(|feed| feed.behind()).sum();
-    if behind > 0 && feeds.iter().all(|feed| feed.state <= FeedState::CatchingUp) {
-        let words = match behind.saturating_sub(in_log) {
-            0 => "storing".to_owned(),
-            behind => format!("{} behind", grouped(behind)),
-        };
-        return Some((vec![words], Tone::for_feed(FeedState::CatchingUp)));
-    }
     if feeds.is_empty() {
         return None;
     }
@@ -60,7 +45,6 @@ fn common_status(feeds: &[&Feed<'_>], has_reported_lag: bool) -> (Vec<String>, T
     let in_worst_state = feeds.iter().filter(|feed| feed.state == worst).count();
     let words = match feeds {
         [feed] if has_reported_lag => feed.lag_with_reported(),
-        [feed] => feed.lag(),
         _ if worst.is_bad() && in_worst_state < total => {
             let word = worst.word();
             let origins = feeds.iter().filter(|feed| feed.state == worst).map(|feed| feed.origin());
@@ -74,13 +58,7 @@ fn common_status(feeds: &[&Feed<'_>], has_reported_lag: bool) -> (Vec<String>, T
                 word.to_owned(),
             ]
         }
-        _ => {
-            let behind = feeds.iter().map(|feed| feed.behind()).sum();
-            match feeds.iter().filter_map(|feed| feed.retry).min() {
-                Some(next) if worst == FeedState::Waiting => lag_while_waiting(next, behind),
-                _ => lag(worst, behind),
-            }
-        }
+        _ => lag::describe(feeds),
     };
     (words, Tone::for_feed(worst))
 }

@@ -186,7 +186,7 @@ impl Count {
                 name: "acknowledged-but-lost",
                 label: "Acknowledged but lost",
                 state: "lost",
-                meaning: "The stream's leader does not have the message and will not get it, even if a \
+                meaning: "The stream no longer has the message and will not get it back, even if a \
                     follower still holds it. No mirror has it either. Messages that retention removed do not \
                     count as lost.",
                 moment: |_| None,

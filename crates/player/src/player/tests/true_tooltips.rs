@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::{ProcId, ProcState, Rng};
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{Bar, Cell, CellKind, Explanation, LinkLineKind, Rect};
 use windtunnel_panels::explain::explain_all;
+use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::outages::partition::is_region_down;
 use windtunnel_testing::designs::Design;
 
@@ -82,6 +83,7 @@ impl Check<'_> {
 
     fn stream(&mut self, row: &StreamRow, view: &StreamView<'_>) {
         let best = view.best().unwrap();
+        self.lag(row, view);
         for cell in
             row.cells.iter().chain(row.card.iter().flat_map(|it| &it.rows).flat_map(|it| &it.cells))
         {
@@ -128,6 +130,22 @@ impl Check<'_> {
                 );
             }
         }
+    }
+
+    /// Checks that a copy's lag is that of its feeds, and that it says so if it leaves out missed messages.
+    fn lag(&mut self, row: &StreamRow, view: &StreamView<'_>) {
+        let feeds = Feed::all(self.world);
+        let own = Vec::from_iter(feeds.iter().filter(|it| it.has_destination(view)));
+        let state = row.state.as_deref().unwrap_or_default();
+        let Some((before, after)) = state.split_once(" behind") else { return };
+        let behind: u64 = own.iter().map(|it| it.behind()).sum();
+        if own.is_empty() || after.contains("reports") {
+            return;
+        }
+        let shown = before.rsplit(' ').next().unwrap();
+        self.require(shown == windtunnel_text::grouped(behind), "it has its lag", state);
+        let has_missed = own.iter().any(|it| it.missed > 0);
+        self.require(after.contains("missed") == has_missed, "it says what it counts", state);
     }
 
     /// Checks that no tooltip names an app that has no card, or a server in a picture without servers.
