@@ -258,7 +258,13 @@ impl Recorder {
             self.attention.turn_to(action);
             new_action = Some(input);
         }
-        recording.has_burst = recording.has_burst || world.burst().is_some();
+        if let (Some(logged), Some(action)) = (input, &mut recording.action) {
+            action.continue_with(logged);
+        }
+        // Asking every app is slow, and most steps involve only servers.
+        if !recording.has_burst && step.events(world).any(|it| world.server(it.place).is_none()) {
+            recording.has_burst = world.burst().is_some();
+        }
         if step.input || step.fault {
             recording.busy = is_busy(world);
         }

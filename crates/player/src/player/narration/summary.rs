@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use windtunnel_captions::{MIN_NEWS_WEIGHT, Story, StoryRole, Topic};
 use windtunnel_engine::client;
-use windtunnel_engine::kernel::{EventId, EventKind, Time};
-use windtunnel_engine::world::{Event, Note, World};
+use windtunnel_engine::kernel::{EventId, EventKind, LoggedInput, Time};
+use windtunnel_engine::world::{Event, Input, Note, World};
 use windtunnel_model::CaptionSpan;
 use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::events::causes::causes;
@@ -28,6 +28,7 @@ pub(super) const MAX_CAUSES: usize = 200;
 pub(crate) struct Cause {
     /// The first event that can follow from it.
     pub(crate) first_event: EventId,
+    /// The time from which on its effects are summed up.
     pub(crate) at: Time,
     /// True if it is a call of a client, rather than a fault or a change of a setting.
     pub(crate) is_call: bool,
@@ -36,6 +37,15 @@ pub(crate) struct Cause {
 }
 
 impl Cause {
+    /// Notes a further input of the same press. Calls in a row share one answer. But a fault or a setting is
+    /// its own result, which a later command may undo, so the summary then begins anew.
+    pub(super) fn continue_with(&mut self, logged: &LoggedInput<Input>) {
+        let is_call = matches!(logged.input, Input::Call { .. });
+        if logged.at > self.at && !(is_call && self.is_call) && !logged.input.is_reply() {
+            (self.at, self.is_call) = (logged.at, is_call);
+        }
+    }
+
     /// Returns whether a moment follows from it.
     pub(crate) fn causes(self, moment: &Moment) -> bool {
         match moment.origin {
@@ -63,8 +73,9 @@ impl Cause {
 
     /// Returns the moment that sums up the action; none if none of these moments follows from it.
     pub(super) fn sum_up(self, moments: &[Moment]) -> Option<Moment> {
+        let is_told = |it: &&Moment| it.story.is_some() && it.cursor.at >= self.at;
         let caused: Vec<&Moment> =
-            moments.iter().filter(|it| it.story.is_some() && self.causes(it)).collect();
+            moments.iter().filter(is_told).filter(|it| self.causes(it)).collect();
         let answer = self.answer(&caused, moments)?;
         if let Some(both) = crash_and_restart(answer, &caused) {
             return Some(both);

@@ -106,6 +106,28 @@ fn a_press_makes_its_control_busy_and_those_of_its_app_except_for_plain_publishe
 }
 
 #[test]
+fn the_caption_of_a_fault_ends_when_the_same_press_goes_on() {
+    for (first, last) in [
+        ("fault pause shop", "fault resume shop"),
+        ("fault crash shop", "admin> nats pub -J order hello"),
+        ("admin> nats pub -J order hello", "fault crash shop"),
+    ] {
+        let captions = |lines: &str| {
+            let file = FIGURE.replace("do: fault lose-ack shop", lines);
+            let mut player = open_lesson(&parse_lesson(&file));
+            tap(&mut player, "Lose", None);
+            player.watch();
+            player.caption()
+        };
+        let both = captions(&format!("do: {first}\ndo: until elapsed > 1s\ndo: {last}"));
+        assert_ne!(both, captions(&format!("do: {first}")), "{first}, then {last}");
+        if !last.contains("resume") {
+            assert_eq!(both, captions(&format!("do: {last}")), "{first}, then {last}");
+        }
+    }
+}
+
+#[test]
 fn outside_a_figure_nothing_is_busy() {
     let mut player = open(false);
     tap(&mut player, "Raise", None);
