@@ -139,6 +139,12 @@ impl Player {
         self.view.motion_within_slice(&mut self.playback, &self.runner)
     }
 
+    /// Keeps only the captions of faults, repairs and news after the cursor, where the calls of a test would
+    /// flood them.
+    pub(crate) fn keep_news_ahead(&mut self) {
+        narration::pick_moments::keep_news_ahead(&mut self.playback.timeline);
+    }
+
     /// Returns the playback, which knows the branch, the lesson and the console, and makes links to them.
     pub const fn playback(&self) -> &Playback {
         &self.playback

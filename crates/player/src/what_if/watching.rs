@@ -35,7 +35,8 @@ impl WhatIf {
         self.stop();
         self.stop_test();
         let meter = stage.player.world().meter().clone();
-        self.opening = self.test.as_ref().and_then(|test| test.watch(row, meter));
+        let flow = stage.player.playback().flow_choice();
+        self.opening = self.test.as_ref().and_then(|test| test.watch(row, flow, meter));
     }
 
     /// Works on the test, or on opening a run of it, for a slice. Returns true if there is more to do.
@@ -52,8 +53,7 @@ impl WhatIf {
                 stage.player.dispatch(PlayerCommand::Pause);
                 session.exchange(stage);
                 self.own_session = Some(session);
-                // Otherwise the stage would follow the test's calls from flow to flow.
-                if let Some(value) = watch.row.worst_hit.clone() {
+                if let Some(value) = watch.flow.clone() {
                     stage.player.dispatch(PlayerCommand::Choose {
                         name: FlowChoices::NAME.to_owned(),
                         value,

@@ -2,10 +2,14 @@
 //! the path of one message among the many that applications send.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
-use windtunnel_captions::MIN_SHOWN_WEIGHT;
-use windtunnel_engine::kernel::EventId;
+use windtunnel_captions::{MIN_NEWS_WEIGHT, MIN_SHOWN_WEIGHT};
+use windtunnel_engine::kernel::{EventId, Time};
+use windtunnel_engine::world::Input;
+use windtunnel_query::Entity;
 
+use crate::player::timeline::Timeline;
 use crate::player::timeline::moments::{Cursor, Moment, MomentReason};
 
 /// The maximum number of moments for a step of a lesson.
@@ -102,6 +106,27 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
         picked.truncate(n + 1);
     }
     picked
+}
+
+/// Thins out the moments after the cursor, for a run that is flooded with calls. Harm stays, and so do faults,
+/// repairs and news unless they name a caller, which is an app without a behaviour of its own.
+pub(crate) fn keep_news_ahead(timeline: &mut Timeline) {
+    let world = timeline.world().clone();
+    let faults_and_repairs =
+        timeline.inputs().iter().filter(|it| !matches!(it.input, Input::Call { .. }));
+    let action_times: BTreeSet<Time> = faults_and_repairs.map(|logged| logged.at).collect();
+    let is_caller = |entity: &Entity| match entity {
+        Entity::App(app) => world.client(*app).is_some_and(|client| client.app().is_none()),
+        _ => false,
+    };
+    timeline.moments_mut().retain(|moment| {
+        let names_caller = moment.story.iter().any(|it| it.caption.entities().any(is_caller));
+        let is_news = moment.is_fault()
+            || moment.reason == MomentReason::News
+            || moment.weight() >= MIN_NEWS_WEIGHT
+            || action_times.contains(&moment.cursor.at);
+        moment.cursor.position <= world.position() || moment.is_harm() || (is_news && !names_caller)
+    });
 }
 
 fn have_same_kind(a: &Moment, b: &Moment) -> bool {

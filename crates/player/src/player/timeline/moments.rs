@@ -221,6 +221,16 @@ impl Moments {
         }
     }
 
+    /// Removes the moments for which `keep` is false, and the parts that have none left.
+    pub(crate) fn retain(&mut self, keep: impl Fn(&Moment) -> bool) {
+        let old = std::mem::take(self);
+        self.version = old.version + 1;
+        for part in &old.parts {
+            let kept = Vec::from_iter(old.in_part(*part).iter().filter(|it| keep(it)).cloned());
+            self.add(part.from, part.to, &kept);
+        }
+    }
+
     /// Removes everything after a place.
     pub(crate) fn truncate(&mut self, end: Cursor) {
         let count = self.until(end.position).len();

@@ -60,6 +60,8 @@ struct Results {
 pub(super) struct Watch {
     pub(super) row: Arc<TestRow>,
     pub(super) source: RunSource,
+    /// The choice of *Show* for it. Without one, the stage would follow the test's calls from flow to flow.
+    pub(super) flow: Option<String>,
 }
 
 impl DesignTest {
@@ -108,10 +110,12 @@ impl DesignTest {
         }
     }
 
-    /// Returns the run of the row with this index, and the job that opens it at its first round.
+    /// Returns the run of the row with this index, and the job that opens it at its first round. If the row
+    /// has hit no flow, the run shows `usual_flow`.
     pub(super) fn watch(
         &self,
         index: usize,
+        usual_flow: Option<String>,
         meter: Meter,
     ) -> Option<(Watch, Job<Result<Session, String>>)> {
         let results = self.results.borrow();
@@ -123,13 +127,17 @@ impl DesignTest {
         });
         let mut run = source.link();
         // The replay then keeps the captions of the flow that is shown.
-        if let Some(flow) = &row.worst_hit {
+        let flow = row.worst_hit.clone().or(usual_flow);
+        if let Some(flow) = &flow {
             run.choices.insert(FlowChoices::NAME.to_owned(), flow.clone());
         }
         let start = results.start;
-        let job =
-            Job::new(meter, async move |meter| Box::pin(Session::open(run, start, meter)).await);
-        Some((Watch { row: Arc::clone(row), source }, job))
+        let job = Job::new(meter, async move |meter| {
+            let mut session = Box::pin(Session::open(run, start, meter)).await?;
+            session.player.keep_news_ahead();
+            Ok(session)
+        });
+        Some((Watch { row: Arc::clone(row), source, flow }, job))
     }
 }
 

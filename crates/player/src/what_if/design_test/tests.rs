@@ -350,3 +350,19 @@ fn a_watched_run_shows_and_tells_of_the_flow_that_has_lost_messages() {
     assert!(captions.iter().any(|it| it.contains("VANS") && it.contains("lost")), "{captions:#?}");
     assert!(captions.iter().all(|it| !it.contains("PRICES")), "{captions:#?}");
 }
+
+#[test]
+fn a_watched_run_tells_of_its_fault_and_the_repair_instead_of_each_call() {
+    let mut page = Page::with_design("empty-regions", SMALL_DESIGN);
+    let report = page.test();
+    page.watch_row(report.rows.iter().position(|it| it.label == "us-east goes down").unwrap());
+    let mut topics = Vec::new();
+    for _ in 0..400 {
+        page.player.tick(100.0);
+        assert_ne!(page.player.caption(), "");
+        topics.extend(page.player.story().map(|story| story.topic));
+    }
+    topics.dedup();
+    assert_eq!(topics[1..4], [Topic::ClusterCrashes, Topic::NoContact, Topic::ClusterBack]);
+    assert!(topics.len() < 10, "{topics:?}");
+}
