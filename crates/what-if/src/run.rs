@@ -44,6 +44,7 @@ impl RecordedRun {
                 Replayed::Input(logged) => world.apply_input(&logged.input),
                 Replayed::End => break,
             }
+            world.forget_if_due();
             meter.pause().await;
         }
         world.idle_until(at);

@@ -9,13 +9,7 @@ use windtunnel_engine::client::{self, Call, CallOutcome, OpId};
 use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, ProcId, ProcState, Span, Time};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::results::StreamKey;
-use windtunnel_engine::world::{
-    Event, EventKind, Fault, Input, KEYFRAME_INTERVAL, Note, StreamView, World,
-};
-
-/// The effort after which a world forgets its old events, which a long run has no room for. Triggers need
-/// only the latest.
-const FORGET_INTERVAL: u64 = 100 * KEYFRAME_INTERVAL;
+use windtunnel_engine::world::{Event, EventKind, Fault, Input, Note, StreamView, World};
 
 /// The end of a call that an action has made.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -72,8 +66,6 @@ pub(crate) struct Runner {
     last_step_at: Time,
     /// The number of steps at that time since the last action.
     steps: u64,
-    /// The effort at which the world last forgot old events.
-    forgot_at: u64,
     /// The first event of the last step or input.
     first_event: EventId,
     /// The input that ends the turn of a program, if one is due. It is the next step.
@@ -98,7 +90,6 @@ impl Runner {
             open: BTreeMap::new(),
             last_step_at: world.now(),
             steps: 0,
-            forgot_at: 0,
             first_event: EventId(world.sim().trace().len()),
             answer: None,
             heals: VecDeque::new(),
@@ -149,10 +140,7 @@ impl Runner {
     /// Takes a step. Returns false if there is none.
     pub(crate) fn step(&mut self) -> bool {
         let Some(at) = self.next_at() else { return false };
-        if self.world.effort() > self.forgot_at + FORGET_INTERVAL {
-            self.forgot_at = self.world.effort();
-            self.world.forget();
-        }
+        self.world.forget_if_due();
         self.steps = self.steps_at(at) + 1;
         self.last_step_at = at;
         self.first_event = EventId(self.world.sim().trace().len());

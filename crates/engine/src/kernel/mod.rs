@@ -28,6 +28,7 @@ mod work;
 
 pub use context::{Context, Host, Process};
 pub use digest::{Digest, Fold};
+pub(crate) use history::PERIOD;
 pub use history::{
     Branch, BranchId, History, InputReplayer, LoggedInput, Machine, RecordedInput, RecordedMoment,
     Replay, Replayed,

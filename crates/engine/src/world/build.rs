@@ -86,6 +86,7 @@ impl World {
             record: Some(Box::default()),
             meter: meter.clone(),
             memory: super::memory::Memory::default(),
+            forgot_at: 0,
         };
         world.sim.idle_until(topology.start);
         world.start_new_servers();

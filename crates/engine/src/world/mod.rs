@@ -32,7 +32,7 @@ use std::sync::Arc;
 
 use crate::client::user_program::UserProgram;
 use crate::client::{Client, Wire};
-use crate::kernel::{EventId, Machine, Meter, ProcId, ProcState, Sim, Span, Time};
+use crate::kernel::{EventId, Machine, Meter, PERIOD, ProcId, ProcState, Sim, Span, Time};
 use crate::server::Server;
 
 pub use burst::Burst;
@@ -90,6 +90,8 @@ pub struct World {
     meter: Meter,
     /// See [`Self::memory`].
     memory: memory::Memory,
+    /// The effort at which it last forgot old events.
+    forgot_at: u64,
 }
 
 impl World {
@@ -302,6 +304,13 @@ impl World {
         Ok(event)
     }
 
+    /// Forgets old events as often as a [`History`] does. A long run outside of one has no room for them.
+    pub fn forget_if_due(&mut self) {
+        if self.effort() > self.forgot_at + PERIOD * KEYFRAME_INTERVAL {
+            self.forget();
+        }
+    }
+
     /// Returns whether the input at a position of its history was invalid, and so did nothing.
     pub fn has_rejected(&self, position: u64) -> bool {
         self.rejected.binary_search(&position).is_ok()
@@ -358,6 +367,7 @@ impl Machine for World {
         }
     }
     fn forget(&mut self) {
+        self.forgot_at = self.effort();
         self.sim.forget();
         self.with_record(results::Record::forget_events);
     }

@@ -10,9 +10,6 @@ use windtunnel_what_if::RecordedRun;
 
 use super::SavedRun;
 
-/// The number of positions after which a replay drops its old events.
-const FORGET_INTERVAL: u64 = 20_000;
-
 impl SavedRun {
     /// Returns the run for `start`, the world in which it begins. If the setup of that world now ends after
     /// the time of the first input, all times are delayed alike, so that the gaps between the inputs stay.
@@ -117,8 +114,6 @@ async fn step_to(position: u64, world: &mut World, meter: &Meter) {
 /// Pauses by `meter`, and drops old events from time to time. Returns false if the memory is full.
 async fn make_room(world: &mut World, meter: &Meter) -> bool {
     meter.pause().await;
-    if world.position().is_multiple_of(FORGET_INTERVAL) {
-        world.forget();
-    }
+    world.forget_if_due();
     world.memory() <= World::MAX_MEMORY
 }

@@ -78,6 +78,11 @@ impl<M: Machine> Branch<M> {
         }
     }
 
+    /// Makes a state the only keyframe.
+    pub(super) fn begin_stretch(&mut self, state: &M) {
+        self.keyframes = vec![Arc::new(state.clone())];
+    }
+
     /// Saves a state as a checkpoint if it is the furthest one. If there are too many, drops the one that
     /// leaves the smallest gap, so that they stay spread over the whole branch.
     pub(super) fn add_checkpoint(&mut self, state: &M) {

@@ -26,7 +26,7 @@ pub use replay::Replay;
 pub use replayer::{InputReplayer, RecordedInput, RecordedMoment, Replayed};
 
 /// The length of a period, in intervals between keyframes.
-const PERIOD: u64 = 32;
+pub(crate) const PERIOD: u64 = 32;
 
 /// A deterministic state machine: its inputs determine all of its states.
 pub trait Machine: Clone + Debug {
@@ -82,6 +82,8 @@ pub struct History<M: Machine> {
     cursor: M,
     /// The effort between keyframes. Small enough that stepping from one to the next causes no visible delay.
     interval: u64,
+    /// True while the cursor only passes through: see [`Self::set_skips_keyframes`].
+    skips_keyframes: bool,
 }
 
 impl<M: Machine> History<M> {
@@ -92,6 +94,7 @@ impl<M: Machine> History<M> {
             current: BranchId(0),
             cursor: machine,
             interval: interval.max(1),
+            skips_keyframes: false,
         }
     }
 
@@ -183,6 +186,14 @@ impl<M: Machine> History<M> {
         }
         self.update_saved_states(effort);
         true
+    }
+
+    /// Saves no keyframes while the cursor is on its way to a distant moment, where they would be dropped
+    /// unused. Once that ends, the remembered stretch begins at the cursor. In between, do not seek.
+    pub fn set_skips_keyframes(&mut self, skips: bool) {
+        if std::mem::replace(&mut self.skips_keyframes, skips) && !skips {
+            self.branches[self.current.0].begin_stretch(&self.cursor);
+        }
     }
 
     /// Replays or continues the branch up to a time.
@@ -313,11 +324,18 @@ impl<M: Machine> History<M> {
         if !has_crossed_multiple_of(self.interval) {
             return;
         }
-        if has_crossed_multiple_of(self.period()) {
+        let ends_period = has_crossed_multiple_of(self.period());
+        let branch = &mut self.branches[self.current.0];
+        if ends_period {
             self.cursor.forget();
-            self.branches[self.current.0].add_checkpoint(&self.cursor);
+            branch.add_checkpoint(&self.cursor);
         }
-        self.branches[self.current.0].add_keyframe(&self.cursor);
+        if !self.skips_keyframes {
+            branch.add_keyframe(&self.cursor);
+        } else if ends_period {
+            // An older keyframe would keep the forgotten events alive.
+            branch.begin_stretch(&self.cursor);
+        }
     }
 
     /// Saves the furthest state before the cursor leaves it.

@@ -80,6 +80,7 @@ impl<M: Machine> History<M> {
                 current: BranchId(0),
                 cursor: M::clone(from),
                 interval: self.interval,
+                skips_keyframes: false,
             },
             branch,
             from: from.effort(),

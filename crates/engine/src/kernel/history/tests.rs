@@ -187,6 +187,22 @@ fn a_long_run_keeps_few_states_spread_over_all_of_it() {
 }
 
 #[test]
+fn a_stretch_whose_keyframes_were_skipped_is_computed_again() {
+    let mut history = History::new(Counter::default(), INTERVAL);
+    history.set_skips_keyframes(true);
+    apply_move(&mut history, &Move::Forward(2_000));
+    assert_eq!(history.branch().keyframes.len(), 1);
+    history.set_skips_keyframes(false);
+    apply_move(&mut history, &Move::Forward(10));
+    let remembers = |position| history.remembers(BranchId(0), |it| it.position < position);
+    assert_eq!([1_999, 2_005].map(remembers), [false, true]);
+    for position in [2_005, 1_999, 3, 2_010] {
+        history.seek(position);
+        assert_eq!(history.cursor(), &expected(&history, position));
+    }
+}
+
+#[test]
 fn only_two_long_branches_keep_their_keyframes() {
     let mut history = long_run(1_000);
     for _ in 0..5 {

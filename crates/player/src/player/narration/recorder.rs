@@ -236,7 +236,7 @@ impl Recorder {
             from: before,
             moments: Vec::new(),
             busy: is_busy(world),
-            has_burst: false,
+            has_burst: world.burst().is_some(),
             action: None,
             summary: None,
         });

@@ -18,6 +18,9 @@ use crate::player::runner::modes::{AtTurn, Lookahead, LookaheadEnd, Until};
 const MAX_LAST_ACTION_TIME: Span = Span::secs(30);
 /// The number of steps between two checks whether that action is over. A check inspects every frame.
 const STEPS_PER_CHECK: u64 = 8;
+/// The number of steps before the shown moment that get keyframes: minutes of a usual run. Going back further
+/// computes that stretch again.
+const REMEMBERED_STEPS: u64 = 16_000;
 /// The bytes by which the last step of a session, and the inputs that follow from it, may exceed
 /// `World::MAX_MEMORY`.
 const MEMORY_MARGIN: u64 = 50_000_000;
@@ -80,8 +83,10 @@ impl<'a> Replay<'a> {
         let mut found = [None; 3];
         let mut replies_fit = true;
         let mut has_moved = false;
+        let first_shown = moments.iter().flatten().map(|it| it.position).min().unwrap_or(0);
         while self.await_turn(playback).await {
             let (position, next_at) = (playback.world().position(), playback.next_at());
+            playback.timeline.set_skips_keyframes(position + REMEMBERED_STEPS < first_shown);
             for (moment, found) in moments.iter().zip(&mut found) {
                 if found.is_none()
                     && moment.is_some_and(|it| self.replayer.has_reached(it, position, next_at))
@@ -112,6 +117,7 @@ impl<'a> Replay<'a> {
                 }
             }
         }
+        playback.timeline.set_skips_keyframes(false);
         let [end, shown, followed] = found;
         let end = end.unwrap_or(playback.world().position());
         Positions {

@@ -1,6 +1,7 @@
 //! Long blocks, large designs and long lectures. `SCALE=10` makes each ten times as large, for a profile.
 
 use super::*;
+use crate::player::timeline::Destination;
 use crate::what_if::{OnStage, WhatIf};
 
 /// The screen time of a frame, in milliseconds.
@@ -82,6 +83,20 @@ fn lecture() -> Player {
 fn a_lecture_reopens_at_its_end() {
     let player = lecture();
     assert_eq!(player.reloaded().world().digest(), player.world().digest());
+}
+
+#[test]
+fn the_beginning_of_a_reopened_lecture_is_computed_again() {
+    let mut player = lecture();
+    let early = player.world().clone();
+    player.wait(60);
+    let mut reopened = player.reloaded();
+    let last_seconds = Destination::Time(player.world().now() - Span::secs(20));
+    assert!(reopened.playback.timeline.remembers(last_seconds));
+    assert!(!reopened.playback.timeline.remembers(Destination::Position(early.position())));
+    reopened.dispatch(PlayerCommand::SeekPosition(early.position()));
+    reopened.finish_work();
+    assert_eq!(reopened.world().digest(), early.digest());
 }
 
 #[test]

@@ -302,6 +302,11 @@ impl Timeline {
         true
     }
 
+    /// See [`History::set_skips_keyframes`].
+    pub(super) fn set_skips_keyframes(&mut self, skips: bool) {
+        self.history.set_skips_keyframes(skips);
+    }
+
     /// Lets time pass up to `at`, but not beyond the next event or turn.
     pub(super) fn idle_until(&mut self, at: Time) {
         if !self.is_turn_due() {
