@@ -163,7 +163,7 @@ fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
 
 /// Describes a message ID whose duplicate window has the time `left`, or has passed.
 pub(crate) fn describe_id(id: &str, left: Option<Span>) -> String {
-    match left.map(time_left) {
+    match left.filter(|left| *left > Span::ZERO).map(time_left) {
         Some(left) => format!(
             "With its present duplicate window, the stream remembers the ID `{id}` for another {left}, and \
              stores no retry until then."

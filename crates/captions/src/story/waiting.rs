@@ -1,5 +1,5 @@
 //! The story of mirrors and sources that are only waiting to retry. No event marks the beginning of that
-//! wait, so the player asks for this story from time to time.
+//! wait, so the player asks for this story from time to time. Its words must stay true during the retry.
 
 use windtunnel_engine::world::SourcingView;
 use windtunnel_events::step_index::Hop;
@@ -27,14 +27,14 @@ impl Story {
                 let origin = only.copy.origin(names.world())?;
                 tell!(
                     Topic::WaitsToRetry,
-                    "{} can now reach {}, but is waiting to retry",
+                    "{} can now reach {}, but does not retry at once",
                     Word::Stream(only.copy.cluster, only.copy.stream),
                     Word::Stream(origin.cluster, origin.name)
                 )
             }
             several => tell!(
                 Topic::WaitsToRetry,
-                "{} streams can now reach their origins, but are waiting to retry",
+                "{} streams can now reach their origins, but do not retry at once",
                 Word::Spelled(several.len() as u64)
             ),
         }?;

@@ -16,7 +16,7 @@ use windtunnel_text::grouped;
 use super::lag;
 use super::promotion::{Promoted, origin_of};
 use crate::Entity;
-use crate::outages::retry::Retry;
+use crate::outages::retry::{Retry, is_reconnecting};
 use crate::streams::stream_content::Stream;
 use crate::streams::stream_content::{self, StoredMessage};
 
@@ -190,7 +190,11 @@ impl<'a> Feed<'a> {
                     (
                         FeedState::InStep | FeedState::CatchingUp | FeedState::Resuming,
                         Some(origin),
-                    ) if !world.are_joined(origin.cluster, stream.cluster) => FeedState::Stalled,
+                    ) if !world.are_joined(origin.cluster, stream.cluster)
+                        || is_reconnecting(world, origin.cluster, stream.cluster) =>
+                    {
+                        FeedState::Stalled
+                    }
                     (FeedState::InStep, Some(origin))
                         if is_superseded(world, &promoted, stream, origin) =>
                     {

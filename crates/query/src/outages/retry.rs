@@ -125,6 +125,13 @@ pub(crate) fn has_reconnecting_link(world: &World) -> bool {
     ends.any(|ends| Retry::for_link(world, ends).is_some())
 }
 
+/// Returns whether a link on the route between two clusters has no connection yet, although no fault blocks
+/// it.
+pub(crate) fn is_reconnecting(world: &World, from: ClusterId, to: ClusterId) -> bool {
+    let route = if from == to { None } else { world.route(from, to) };
+    route.is_some_and(|it| it.array_windows().any(|ends| Retry::for_link(world, *ends).is_some()))
+}
+
 /// Returns whether a mirror or source lacks contact, unless a slow link explains its silence.
 fn may_lack_contact(world: &World, sourcing: &Sourcing) -> bool {
     sourcing.fails() > 0 || sourcing.is_silent_beyond(MAX_NORMAL_SILENCE, world.now())
