@@ -22,7 +22,7 @@ use crate::player::caption::diagnosis_line;
 use crate::player::lessons::LessonVersion;
 use crate::player::playback::Playback;
 use crate::player::runner::Runner;
-use crate::player::runner::modes::Mode;
+use crate::player::runner::modes::{Goal, Mode};
 use crate::player::timeline::scale::Scale;
 use crate::player::timeline::{Cursor, Timeline};
 
@@ -30,6 +30,8 @@ use crate::player::timeline::{Cursor, Timeline};
 const MIN_FAST_CLOCK_FACTOR: f64 = 0.1;
 /// The screen time between two view models of a running overview. Its messages move in every frame.
 const OVERVIEW_REDRAW_INTERVAL: Span = Span::millis(200);
+/// The virtual time between two drawings while a program is skipped. Each drawing delays its worker's turns.
+const SKIP_REDRAW_INTERVAL: Span = Span::secs(10);
 /// The line below the caption after the last part of a presentation.
 const END_OF_PRESENTATION: &str = "That was the last part of this presentation.";
 
@@ -279,11 +281,16 @@ fn build(
 }
 
 /// Returns the number of the short slice of screen time that the clock is in, while it runs too fast
-/// to follow each step by eye.
+/// to follow each step by eye, or a program is skipped.
 pub(super) fn clock_slice(playback: &Playback, runner: &Runner, is_overview: bool) -> Option<u64> {
+    let now = playback.timeline.world().now();
+    if let Mode::Run(run) = &runner.mode
+        && matches!(run.goal, Goal::EndOfPrograms)
+    {
+        return Some(now.0 / SKIP_REDRAW_INTERVAL.0);
+    }
     let policy = playback.policy();
     let (Mode::Clock(_), Pace::Clock { factor }) = (&runner.mode, policy.pace) else { return None };
-    let now = playback.timeline.world().now();
     let interval = if is_overview { OVERVIEW_REDRAW_INTERVAL } else { policy.redraw_interval };
     let slice_ns = interval.0 as f64;
     (factor >= MIN_FAST_CLOCK_FACTOR).then(|| (now.0 as f64 / (factor * slice_ns)) as u64)
