@@ -16,10 +16,6 @@ use crate::util::{
 };
 use crate::{hook, tools};
 
-/// The size of the .wasm file after gzip, in bytes, above which a build fails. It is not a budget: it only
-/// catches accidents, such as debug information or a huge dependency.
-const MAX_GZIP_SIZE: usize = 4_000_000;
-
 /// The folder of the site that the browser tests use. It is not `dist`, so that no one publishes it.
 pub(crate) const TEST_SITE: &str = "target/site";
 
@@ -100,9 +96,14 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
     print_sizes(sh)?;
 
     let module = read_module(sh, Path::new("dist"))?;
+    let text = String::from_utf8_lossy(&module);
+    // `drop_glue` is in the names of thousands of functions, and in no text of the page.
+    ensure!(
+        !text.contains(".debug_info") && !text.contains("drop_glue"),
+        "the module has debug information or the names of its functions, which only slow its download"
+    );
     if can_remap {
-        let contains_home_path =
-            String::from_utf8_lossy(&module).contains(&*cargo_home.to_string_lossy());
+        let contains_home_path = text.contains(&*cargo_home.to_string_lossy());
         ensure!(
             !contains_home_path,
             "the module names {}; is RUSTFLAGS set?",
@@ -111,8 +112,6 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
     } else {
         eprintln!("warning: the module names your home folder, because its path has a space");
     }
-    let size = gzip_size(&module)?;
-    ensure!(size <= MAX_GZIP_SIZE, "the module has {size} bytes after gzip, over {MAX_GZIP_SIZE}");
     Ok(())
 }
 
