@@ -113,3 +113,11 @@ test.describe("on a phone", () => {
     await expect(caption(frame), "the swipe has moved the timeline").toContainText("The ack has arrived");
   });
 });
+
+test("the timeline says that the harm of its last mark is that of an earlier moment", async ({ page }) => {
+  const frame = await figureIn(page, "mirror", "mirror-archive");
+  await button(frame, "Cut the link").click();
+  await button(frame, "Publish five orders").click();
+  await expect(caption(frame)).toContainText("dropped 2 orders");
+  await expect(timeline(frame)).toHaveAttribute("aria-valuetext", /^Earlier: BACKUP has missed one order/);
+});
