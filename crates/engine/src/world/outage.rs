@@ -86,12 +86,13 @@ impl World {
         servers.iter().copied().filter(|it| self.is_up(*it)).collect()
     }
 
-    /// Returns the outage of the direct link or route between two running servers, if there is one.
+    /// Returns the outage of the direct link or route from one server to a running one, if there is one.
+    /// `a` may be the dead server of an app that is reconnecting, and needs no route then.
     fn outage_of_link(&self, a: ProcId, b: ProcId, affected: Option<StreamName>) -> Option<Outage> {
         if self.is_cut_off(a, b) {
             return Some(Outage::LinkDown { a, b, affected });
         }
-        let needs_route = a != b && self.home_of(a) == self.home_of(b);
+        let needs_route = a != b && !self.is_down(a) && self.home_of(a) == self.home_of(b);
         let has_route = self.server(a)?.router().peers().any(|peer| peer == b);
         (needs_route && !has_route).then_some(Outage::NotConnected { a, b })
     }

@@ -3,6 +3,7 @@
 
 use windtunnel_captions::pending::PRESS_PLAY;
 use windtunnel_engine::world::results::Downtime;
+use windtunnel_engine::world::{Obstacle, Outage};
 use windtunnel_panels::results::Runs;
 
 use super::*;
@@ -110,4 +111,25 @@ fn the_first_connection_of_an_app_is_no_outage() {
         (results.count(Count::Acknowledged), results.periods(Downtime::FailedPublishes)),
         (1, &[][..])
     );
+}
+
+#[test]
+fn the_dead_server_of_a_reconnecting_app_is_not_said_to_be_connecting() {
+    let mut world = playground_world("empty");
+    let names = ["a", "b", "c"];
+    let lines = names.map(|it| format!("nats stream add {it} --subjects {it} --defaults"));
+    type_lines(&mut world, &lines.each_ref().map(String::as_str));
+    let app = world.process("cli").unwrap();
+    let server = world.connected_to(app).unwrap();
+    world.try_apply_input(&CRASH.at(world.name(server))).unwrap();
+    let mut steps_without_server = 0;
+    while world.connected_to(app).is_none_or(|it| it == server) {
+        steps_without_server += u32::from(world.connected_to(app).is_none());
+        for obstacle in names.map(|subject| world.obstacle(app, subject)) {
+            let is_false = matches!(obstacle, Some(Obstacle::Outage(Outage::NotConnected { .. })));
+            assert!(!is_false, "{obstacle:?}");
+        }
+        assert!(world.step());
+    }
+    assert!(steps_without_server > 0);
 }
