@@ -108,8 +108,8 @@ pub(super) fn routine(moments: &[Moment], turn: usize) -> Vec<Moment> {
     picked
 }
 
-/// Thins out the moments after the cursor, for a run that is flooded with calls. Harm stays, and so do faults,
-/// repairs and news unless they name a caller, which is an app without a behaviour of its own.
+/// Thins out the moments after the cursor, for a run that is flooded with calls. Harm stays, and so do
+/// faults, repairs and news unless they name a caller, which is an app without a behaviour of its own.
 pub(crate) fn keep_news_ahead(timeline: &mut Timeline) {
     let world = timeline.world().clone();
     let faults_and_repairs =
