@@ -32,11 +32,17 @@ impl RecordedRun {
         Self { topology: self.topology.clone(), inputs, end: self.end }
     }
 
-    /// Plays it from its first world, `start`, and returns the world at the time `at`, or at the position
+    /// Returns its inputs from a position on.
+    pub fn inputs_from(&self, position: u64) -> &[LoggedInput<Input>] {
+        &self.inputs[self.inputs.partition_point(|logged| logged.position < position)..]
+    }
+
+    /// Plays it from one of its worlds, `start`, and returns the world at the time `at`, or at the position
     /// `end` if that comes first. After the run's own end, time passes without inputs.
     pub async fn replay(&self, start: &World, at: Time, end: u64, meter: &Meter) -> World {
         let mut world = start.clone();
-        let inputs = self.inputs.iter().take_while(|it| it.position < end && it.at <= at);
+        let inputs = self.inputs_from(start.position()).iter();
+        let inputs = inputs.take_while(|it| it.position < end && it.at <= at);
         let mut replayer = InputReplayer::new(inputs.cloned(), end);
         while replayer.peek().is_some() || world.next_at().is_some_and(|next| next <= at) {
             match replayer.advance(&mut world) {

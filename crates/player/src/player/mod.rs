@@ -62,7 +62,7 @@ pub(crate) use playback::action_state::ActionState;
 pub(crate) use programs::describe_library_change;
 pub use runner::Runner;
 pub use saving::opening::Opening;
-pub(crate) use saving::opening::{VERSION_NOTICE, open};
+pub(crate) use saving::opening::{VERSION_NOTICE, open, show_position};
 pub(crate) use saving::replay::ReplayStatus;
 pub use saving::session::SessionFingerprint;
 pub use saving::source::{LessonStart, OpenError, Opened, SessionSource};

@@ -15,6 +15,7 @@ use windtunnel_what_if::{Change, Repeated, Script};
 use super::model::{AnswerModel, PairModel};
 use super::scoreboard::Verdict;
 use super::settled::SettledRun;
+use crate::player::Player;
 
 /// The most streams that a picture has room for. Of more, it shows one flow.
 const MAX_STREAMS: usize = 3;
@@ -67,12 +68,12 @@ impl Answer {
             .limited_to(&regions)
     }
 
-    /// Returns the verdict, with both runs at its moment. `starts` are the worlds in which they begin.
+    /// Returns the verdict, with both runs at its moment. `players` have those runs.
     pub(super) async fn from_verdict(
         verdict: Verdict,
         change: &Change,
         runs: [&SettledRun; 2],
-        starts: &[World; 2],
+        players: [&Player; 2],
         pair: &PairModel,
         meter: &Meter,
     ) -> Self {
@@ -81,8 +82,8 @@ impl Answer {
         let mut moment = "Both runs at their end".to_owned();
         if let Some(sight) = sight {
             for (run, (at, end)) in sight.ends.into_iter().enumerate() {
-                worlds[run] =
-                    runs[run].source.with_replies.replay(&starts[run], at, end, meter).await;
+                let recorded = &runs[run].source.with_replies;
+                worlds[run] = players[run].world_at(recorded, at, end, meter).await;
             }
             moment = sight.words;
         }

@@ -321,7 +321,8 @@ impl WhatIf {
             Ok(source) if source.is_approved(stage.player.workers_mut()) => {
                 let meter = stage.player.world().meter().clone();
                 let prepared = self.asked.as_ref().map(|asked| asked.question.clone());
-                self.preparation = Some(Preparation::new(source, wanted, prepared, meter));
+                let own = self.own_session.as_ref().map_or(&*stage.player, |own| &own.player);
+                self.preparation = Some(Preparation::new(source, own, wanted, prepared, meter));
             }
             Ok(_) => show_cannot_repeat(stage, NOT_APPROVED),
             Err(why) => show_cannot_repeat(stage, &why),

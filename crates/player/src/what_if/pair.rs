@@ -47,6 +47,26 @@ impl Session {
         Ok(Self { player: opened.map_err(|why| why.to_string())?.player })
     }
 
+    /// Opens a run that begins in `start` and ends in `end`, and replaces `end` by the session's own world,
+    /// because a long run has no room for both. `known` is used if it has that run already.
+    pub(super) async fn take_over(
+        run: &RecordedRun,
+        (start, end): (&World, &mut World),
+        known: Option<Box<Player>>,
+        meter: &Meter,
+        report: impl Fn(u64),
+    ) -> Result<Box<Self>, String> {
+        let (at, position, digest) = (end.now(), end.position(), end.digest());
+        end.clone_from(start);
+        let mut player = match known {
+            Some(it) if (it.world().position(), it.world().digest()) == (position, digest) => it,
+            _ => Player::at_start(start).map_err(|why| why.to_string())?,
+        };
+        player.extend_to(run, meter, report).await;
+        *end = player.world_at(run, at, position, meter).await;
+        Ok(Box::new(Self { player: *player }))
+    }
+
     /// Changes places with the session on the stage.
     pub(super) fn exchange(&mut self, stage: &mut OnStage<'_>) {
         self.player.dispatch(PlayerCommand::SetHints(stage.player.view().hints()));
@@ -87,17 +107,18 @@ pub(super) struct Pair {
 }
 
 impl Pair {
-    /// Settles both runs and compares them. The new pair treats the original as the run on the stage. The
-    /// changed run is opened in `hidden`: at `wanted.shown` if that refers to the changed run, and
-    /// otherwise at its end.
+    /// Settles both runs and their `sessions`, and compares them. Returns the pair, and the session of the
+    /// original, which the pair treats as the run on the stage. The changed run is in `hidden`: at
+    /// `wanted.shown` if that refers to the changed run, and otherwise at its end.
     pub(super) async fn new(
         original: RunSource,
         wanted: &LinkedWhatIf,
         prepared: Option<&Question>,
         script: &Script,
         repeated: &Repeated,
+        mut sessions: [Box<Session>; 2],
         meter: &Meter,
-    ) -> Result<Self, String> {
+    ) -> (Self, Session) {
         let changed = RunSource::new(repeated.run.clone());
         let runs = [
             SettledRun::new(&original, &script.world, &script.lost_majorities, meter).await,
@@ -107,16 +128,17 @@ impl Pair {
         let change = wanted.change.clone();
         let shown = usize::from(wanted.shows_changed);
         let starts = [script.start.clone(), repeated.start.clone()];
-        let start = &starts[shown];
+        for (session, run) in sessions.iter_mut().zip(sides) {
+            session.player.extend_to(&run.source.with_replies, meter, |_| {}).await;
+            player::show_position(&mut session.player, u64::MAX, meter).await;
+        }
+        let players = sessions.each_ref().map(|session| &session.player);
         let opens_at = match wanted.shown {
-            Some(moment) => {
-                Some(position_of(moment, &runs[shown].source.with_replies, start, meter).await)
-            }
+            Some(moment) => Some(
+                position_of(moment, &runs[shown].source.with_replies, players[shown], meter).await,
+            ),
             None => None,
         };
-        let position = if wanted.shows_changed { opens_at } else { None };
-        let hidden =
-            Session::open(runs[1].source.link(), position.unwrap_or(u64::MAX), meter).await?;
         let model = PairModel {
             names: ["original".to_owned(), change.label()],
             settings: settings(&change, &original.run),
@@ -126,7 +148,7 @@ impl Pair {
             }),
             shows_changed: false,
             end: runs[0].source.run.end,
-            warnings: remarks::warnings(&original.run, repeated, &hidden.player),
+            warnings: remarks::warnings(&original.run, repeated, players[1]),
             scoreboard: Scoreboard::new(sides),
             remarks: remarks::all(&change, &original.run, repeated, sides),
             note: change.row().map_or("", |kind| kind.note),
@@ -146,9 +168,15 @@ impl Pair {
                 verdict.details.push(BEFORE_SEQUEL.to_owned());
             }
             verdict.details.extend(remarks::skipped_sequel(repeated, wanted.sequel));
-            Box::pin(Answer::from_verdict(verdict, &change, sides, &starts, &model, meter)).await
+            Box::pin(Answer::from_verdict(verdict, &change, sides, players, &model, meter)).await
         };
-        Ok(Self {
+        let [on_stage, mut hidden] = sessions;
+        if wanted.shows_changed
+            && let Some(position) = opens_at
+        {
+            player::show_position(&mut hidden.player, position, meter).await;
+        }
+        let pair = Self {
             question: short(&change.question(&original.run), MAX_LABEL_CHARS),
             sequel_sentence: wanted.sequel.and_then(|first| remarks::sequel(script, first)),
             original,
@@ -158,11 +186,12 @@ impl Pair {
             actions_being_added: 0,
             starts,
             runs,
-            hidden,
+            hidden: *hidden,
             model,
             answer,
             opens_at,
-        })
+        };
+        (pair, *on_stage)
     }
 
     /// Returns the settled worlds of the original and of the changed run.
@@ -211,21 +240,21 @@ impl Pair {
     }
 }
 
-/// Returns the position of a saved moment in a run that begins in the world `start`. The saved position
-/// counts only if it has the saved time.
+/// Returns the position of a saved moment in the run that a player has. The saved position counts only if it
+/// has the saved time.
 async fn position_of(
     moment: RecordedMoment,
     run: &RecordedRun,
-    start: &World,
+    player: &Player,
     meter: &Meter,
 ) -> u64 {
     let Some(at) = moment.at else { return moment.position };
-    // `replay` stops at the time or at the position, whichever comes first.
-    let world = run.replay(start, at, moment.position, meter).await;
+    // `world_at` stops at the time or at the position, whichever comes first.
+    let world = player.world_at(run, at, moment.position, meter).await;
     if world.now() == at && (moment.is_tied || !RecordedMoment::now(&world).is_tied) {
         return world.position();
     }
-    run.replay(start, at, u64::MAX, meter).await.position()
+    player.world_at(run, at, u64::MAX, meter).await.position()
 }
 
 /// Returns the setting that is changed, with its value in the original and in the changed run.

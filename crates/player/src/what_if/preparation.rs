@@ -16,6 +16,7 @@ use super::model::WorkProgress;
 use super::pair::{Pair, Session};
 use super::slide::Question;
 use super::source::RunSource;
+use crate::player::Player;
 
 /// The time between the moment at which both runs have settled, and an action that is added to them.
 const PAUSE_BEFORE_SEQUEL: Span = Span::secs(1);
@@ -45,26 +46,28 @@ struct Shared {
     /// The page has only one set of workers, so the job borrows them for each slice.
     workers: RefCell<Workers>,
     waits_for_worker: Cell<bool>,
-    /// The progress in percent. Analysing and repeating take a third each; the rest reports none.
+    /// The progress in percent. Analysing, repeating and opening each run take a quarter each.
     percent: Cell<u64>,
 }
 
 impl Preparation {
-    /// Begins to repeat `source` with a change.
+    /// Begins to repeat `source` with a change. `own` is the user's player, which may have that run.
     pub(super) fn new(
         source: RunSource,
+        own: &Player,
         wanted: LinkedWhatIf,
         prepared: Option<Question>,
         meter: Meter,
     ) -> Self {
         let shared = Rc::new(Shared::default());
+        let known = own.copy_long_run();
         Self {
             source: source.clone(),
             wanted: wanted.clone(),
             shared: Rc::clone(&shared),
             job: Job::new(meter, async move |meter| {
                 let source = source.in_this_engine(meter).await?;
-                Box::pin(shared.compare(source, wanted, prepared, meter)).await
+                Box::pin(shared.compare(source, known, wanted, prepared, meter)).await
             }),
         }
     }
@@ -91,8 +94,8 @@ impl Preparation {
                 let sequel = Sequel { world, actions, is_in_changed };
                 let (run, end) =
                     Box::pin(sequel.append_to(&original.with_replies, &end, begin, meter)).await?;
-                Box::pin(shared.compare(RunSource::new(run).ending_at(end), wanted, None, meter))
-                    .await
+                let source = RunSource::new(run).ending_at(end);
+                Box::pin(shared.compare(source, None, wanted, None, meter)).await
             }),
         }
     }
@@ -129,24 +132,32 @@ impl Shared {
     async fn compare(
         &self,
         source: RunSource,
+        known: Option<Box<Player>>,
         wanted: LinkedWhatIf,
         prepared: Option<Question>,
         meter: &Meter,
     ) -> Result<Comparison, String> {
-        let report = |percent| self.percent.set(percent / 3);
-        let script = Script::analyse(RecordedRun::clone(&source.with_replies), meter, report).await;
+        let report =
+            |quarter: u64| move |percent: u64| self.percent.set((100 * quarter + percent) / 4);
+        let run = &source.with_replies;
+        let script = Script::analyse(RecordedRun::clone(run), meter, report(0)).await;
         let mut script = script.map_err(|why| why.to_string())?;
+        let worlds = (&script.start, &mut script.world);
+        let original = Box::pin(Session::take_over(run, worlds, known, meter, report(1))).await?;
         if let Some(question) = &prepared {
             script.idle_until(question.end);
         }
         let script = Arc::new(script);
         let mut repeat = Repeat::start(Arc::clone(&script), Some(&wanted.change), meter).await?;
-        let repeated = poll_fn(|_| self.poll_repeat(&mut repeat)).await?;
+        let mut repeated = poll_fn(|_| self.poll_repeat(&mut repeat)).await?;
         drop(repeat);
+        let worlds = (&repeated.start, &mut repeated.world);
+        let changed =
+            Box::pin(Session::take_over(&repeated.run, worlds, None, meter, report(3))).await?;
+        let sessions = [original, changed];
         let pair =
-            Box::pin(Pair::new(source, &wanted, prepared.as_ref(), &script, &repeated, meter))
-                .await?;
-        let original = Box::pin(Session::open(pair.shown().link(), u64::MAX, meter)).await?;
+            Pair::new(source, &wanted, prepared.as_ref(), &script, &repeated, sessions, meter);
+        let (pair, original) = Box::pin(pair).await;
         Ok(Comparison { pair, original, wanted })
     }
 
@@ -155,7 +166,7 @@ impl Shared {
         repeat.check_memory()?;
         let has_ended = repeat.run(&mut self.workers.borrow_mut());
         self.waits_for_worker.set(!has_ended && repeat.is_waiting());
-        self.percent.set((100 + repeat.percent()) / 3);
+        self.percent.set((200 + repeat.percent()) / 4);
         if has_ended { Poll::Ready(Ok(repeat.finish())) } else { Poll::Pending }
     }
 }

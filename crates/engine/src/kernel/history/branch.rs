@@ -13,6 +13,8 @@ pub(super) const MAX_KEYFRAMES: usize = 2 * PERIOD as usize;
 /// The maximum number of checkpoints of a branch. Beyond that they are thinned out, and seeking back takes
 /// longer.
 pub(super) const MAX_CHECKPOINTS: usize = 32;
+/// The same for a stretch that the cursor only passes through, and that may never be visited.
+pub(super) const MAX_PASSED_CHECKPOINTS: usize = 16;
 
 /// One timeline of a history: its inputs, and the states saved along it.
 #[derive(Debug, Clone)]
@@ -67,6 +69,12 @@ impl<M: Machine> Branch<M> {
         self.keyframes.get(index).unwrap_or(&self.head)
     }
 
+    /// Returns the checkpoint from which to compute a moment with its recent events. That is the one before
+    /// the nearest: a checkpoint has no record of past events, and needs a whole period to build one.
+    pub(super) fn checkpoint_before(&self, is_before: impl Fn(&M) -> bool) -> Option<&Arc<M>> {
+        self.checkpoints.get(self.checkpoints.partition_point(|it| is_before(it)).saturating_sub(2))
+    }
+
     /// Saves a state as a keyframe if it extends the remembered stretch. Drops the oldest keyframe if there
     /// are too many.
     pub(super) fn add_keyframe(&mut self, state: &M) {
@@ -83,14 +91,14 @@ impl<M: Machine> Branch<M> {
         self.keyframes = vec![Arc::new(state.clone())];
     }
 
-    /// Saves a state as a checkpoint if it is the furthest one. If there are too many, drops the one that
+    /// Saves a state as a checkpoint if it is the furthest one. If there are more than `max`, drops the one that
     /// leaves the smallest gap, so that they stay spread over the whole branch.
-    pub(super) fn add_checkpoint(&mut self, state: &M) {
+    pub(super) fn add_checkpoint(&mut self, state: &M, max: usize) {
         if self.checkpoints.last().is_some_and(|last| last.position() >= state.position()) {
             return;
         }
         self.checkpoints.push(Arc::new(without_past(state)));
-        if self.checkpoints.len() > MAX_CHECKPOINTS {
+        if self.checkpoints.len() > max {
             let gaps =
                 self.checkpoints.windows(3).map(|three| three[2].effort() - three[0].effort());
             // The window at an index has the checkpoint after that index in its middle.

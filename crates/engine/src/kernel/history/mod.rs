@@ -20,6 +20,7 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use super::Time;
+use branch::{MAX_CHECKPOINTS, MAX_PASSED_CHECKPOINTS};
 
 pub use branch::Branch;
 pub use replay::Replay;
@@ -188,8 +189,8 @@ impl<M: Machine> History<M> {
         true
     }
 
-    /// Saves no keyframes while the cursor is on its way to a distant moment, where they would be dropped
-    /// unused. Once that ends, the remembered stretch begins at the cursor. In between, do not seek.
+    /// Saves no keyframes and fewer checkpoints while the cursor is on its way to a distant moment. Once that
+    /// ends, the remembered stretch begins at the cursor. In between, do not seek.
     pub fn set_skips_keyframes(&mut self, skips: bool) {
         if std::mem::replace(&mut self.skips_keyframes, skips) && !skips {
             self.branches[self.current.0].begin_stretch(&self.cursor);
@@ -295,6 +296,17 @@ impl<M: Machine> History<M> {
         BranchId(self.branches.len() - 1)
     }
 
+    /// Returns a history with only the current branch, which shares all states with this one.
+    #[must_use]
+    pub fn with_only_current_branch(&self) -> Self {
+        Self {
+            branches: vec![Branch { parent: None, ..self.branch().clone() }],
+            current: BranchId(0),
+            cursor: self.cursor.clone(),
+            ..*self
+        }
+    }
+
     fn branch(&self) -> &Branch<M> {
         &self.branches[self.current.0]
     }
@@ -328,7 +340,8 @@ impl<M: Machine> History<M> {
         let branch = &mut self.branches[self.current.0];
         if ends_period {
             self.cursor.forget();
-            branch.add_checkpoint(&self.cursor);
+            let max = if self.skips_keyframes { MAX_PASSED_CHECKPOINTS } else { MAX_CHECKPOINTS };
+            branch.add_checkpoint(&self.cursor, max);
         }
         if !self.skips_keyframes {
             branch.add_keyframe(&self.cursor);

@@ -63,15 +63,24 @@ impl<M: Machine> History<M> {
         begins_before && ends_after
     }
 
+    /// Returns the saved state of this branch from which a moment is computed soonest, outside the history.
+    /// `is_before` tells whether a state is at or before that moment.
+    pub fn state_before(&self, is_before: impl Fn(&M) -> bool) -> &M {
+        if self.at_head() && is_before(&self.cursor) {
+            return &self.cursor;
+        }
+        let branch = self.branch();
+        let keyframe = branch.keyframes.iter().rfind(|frame| is_before(frame));
+        keyframe.or_else(|| branch.checkpoint_before(&is_before)).map_or(self.start(), Arc::as_ref)
+    }
+
     /// Begins to compute the stretch around a moment of a branch again; `None` if there is no such branch.
     /// `is_before` tells whether a state is before that moment.
     pub fn replay(&self, branch: BranchId, is_before: impl Fn(&M) -> bool) -> Option<Replay<M>> {
         let target = self.branches.get(branch.0)?;
         let end = if branch == self.current { self.head().effort() } else { target.head.effort() };
         let next = target.checkpoints.partition_point(|checkpoint| is_before(checkpoint));
-        // Starts one checkpoint earlier than the nearest: a checkpoint has no record of past events, and
-        // needs a whole period to build one.
-        let from = target.checkpoints.get(next.saturating_sub(2))?;
+        let from = target.checkpoint_before(&is_before)?;
         let latest = target.checkpoints.get(next).map_or(end, |checkpoint| checkpoint.effort());
         let copy = Branch { keyframes: vec![Arc::clone(from)], ..target.clone() };
         Some(Replay {

@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 
-use super::branch::{MAX_CHECKPOINTS, MAX_KEYFRAMES};
+use super::branch::MAX_KEYFRAMES;
 use super::*;
 
 /// A machine with a record that it can forget. Step `n` is due at the time `n / 2`.
@@ -191,7 +191,8 @@ fn a_stretch_whose_keyframes_were_skipped_is_computed_again() {
     let mut history = History::new(Counter::default(), INTERVAL);
     history.set_skips_keyframes(true);
     apply_move(&mut history, &Move::Forward(2_000));
-    assert_eq!(history.branch().keyframes.len(), 1);
+    let Branch { keyframes, checkpoints, .. } = history.branch();
+    assert_eq!((keyframes.len(), checkpoints.len()), (1, MAX_PASSED_CHECKPOINTS));
     history.set_skips_keyframes(false);
     apply_move(&mut history, &Move::Forward(10));
     let remembers = |position| history.remembers(BranchId(0), |it| it.position < position);

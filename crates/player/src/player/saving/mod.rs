@@ -3,6 +3,7 @@
 //!
 //! It never touches the player on the stage, and does not know where saved runs are kept.
 
+mod extending;
 mod lesson_replay;
 pub(super) mod opening;
 pub(super) mod replay;

@@ -164,8 +164,17 @@ pub(crate) async fn open(
     Ok(opened)
 }
 
+/// Pauses a player that has replayed a run, and goes to a position of that run.
+pub(crate) async fn show_position(player: &mut Player, position: u64, meter: &Meter) {
+    let position = position.min(player.playback.positions().1);
+    Opener { meter, status: &ReplayStatus::default(), playground: None }
+        .show(player, position)
+        .await;
+    player.playback.undo.forget_from(position);
+}
+
 /// Checks that no call of a world's setup was refused, for example for being too large.
-fn check_setup(world: &World) -> Result<(), OpenError> {
+pub(super) fn check_setup(world: &World) -> Result<(), OpenError> {
     let mut ops = world.clients().flat_map(|(.., client)| client.ops());
     let refusal = ops.find_map(|(_, op)| match op.outcome.as_deref()? {
         CallOutcome::Invalid(why) => Some(OpenError::Setup(why.to_string().into())),

@@ -20,7 +20,7 @@ const MAX_LAST_ACTION_TIME: Span = Span::secs(30);
 const STEPS_PER_CHECK: u64 = 8;
 /// The number of steps before the shown moment that get keyframes: minutes of a usual run. Going back further
 /// computes that stretch again.
-const REMEMBERED_STEPS: u64 = 16_000;
+pub(super) const REMEMBERED_STEPS: u64 = 16_000;
 /// The bytes by which the last step of a session, and the inputs that follow from it, may exceed
 /// `World::MAX_MEMORY`.
 const MEMORY_MARGIN: u64 = 50_000_000;
@@ -191,7 +191,7 @@ pub(super) fn is_awaited(input: &Input, world: &World) -> bool {
 
 /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command, or the
 /// reply of a program.
-fn apply(playback: &mut Playback, logged: &LoggedInput<Input>) {
+pub(super) fn apply(playback: &mut Playback, logged: &LoggedInput<Input>) {
     let previous = playback.timeline.inputs().last().map(|previous| &previous.input);
     let has_same_caller = match (previous, &logged.input) {
         (Some(Input::Call { client: one, .. }), Input::Call { client: other, .. }) => one == other,

@@ -143,6 +143,29 @@ impl Timeline {
         }
     }
 
+    /// Returns a timeline with only the current branch up to its end, without its console and its presses.
+    /// It shares the worlds of this one. Returns `None` if the end would have to be computed again.
+    pub(super) fn copy_branch(&self) -> Option<Self> {
+        let end = Destination::Position(self.end().position);
+        if !self.remembers(end) {
+            return None;
+        }
+        let BranchState { index, filtered, moments, samples, untied_inputs, .. } =
+            self.branches[self.branch().0].clone();
+        let state =
+            BranchState { filtered, moments, samples, untied_inputs, ..BranchState::new(index) };
+        let mut copy = Self {
+            history: self.history.with_only_current_branch(),
+            branches: vec![state],
+            filter: self.filter.clone(),
+            filter_version: self.filter_version,
+            ..Self::new(self.history.start().clone())
+        };
+        copy.go_to(BranchId(0), end);
+        copy.cut();
+        Some(copy)
+    }
+
     pub(super) const fn history(&self) -> &History {
         &self.history
     }
