@@ -12,8 +12,9 @@ import { drawn, started } from "./support/wait.mjs";
 test.use({ viewport: { width: 1280, height: 720 } });
 
 /**
- * In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. The long wait lets
- * it win before n2 is back, however slow the frames are.
+ * In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. Once n2 is back,
+ * the election timers decide between n2 and n3. Each pasted line starts with a frame, which shifts
+ * `fault heal all` by up to a second, and n3 wins after any wait from 31 to 33 s.
  */
 const LOST_ORDERS = `fault partition n3 n1,n2 --silent
 sleep 10
@@ -27,7 +28,7 @@ fault heal n3 n1
 fault heal n3 n2
 sleep 2
 fault restart n1
-sleep 30
+sleep 32
 fault heal all
 sleep 15`;
 
