@@ -14,7 +14,7 @@ pub(super) const MAX_KEYFRAMES: usize = 2 * PERIOD as usize;
 /// longer.
 pub(super) const MAX_CHECKPOINTS: usize = 32;
 /// The same for a stretch that the cursor only passes through, and that may never be visited.
-pub(super) const MAX_PASSED_CHECKPOINTS: usize = 12;
+pub(super) const MAX_PASSED_CHECKPOINTS: usize = 8;
 
 /// One timeline of a history: its inputs, and the states saved along it.
 #[derive(Debug, Clone)]
