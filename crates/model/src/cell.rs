@@ -120,6 +120,7 @@ impl Cell {
             harm,
             Count::Lost
                 | Count::LostButCopied
+                | Count::DroppedAsDuplicate
                 | Count::RemovedUnread
                 | Count::Undone
                 | Count::Missed

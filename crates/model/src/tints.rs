@@ -13,7 +13,7 @@ use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 
 use windtunnel_lesson::{Colour, Look, LookOf, Looks, Motif};
 
@@ -27,7 +27,7 @@ const MAX_TOPICS: usize = 1_000;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TintedSource {
     /// The stream from which the messages are copied.
-    pub stream: StreamKey,
+    pub stream: StreamAddress,
     /// Its name with its region.
     pub name: Arc<str>,
 }
@@ -99,7 +99,7 @@ impl Tints {
     pub fn topic(
         &self,
         world: &World,
-        stream: &StreamKey,
+        stream: &StreamAddress,
         seq: Option<u64>,
         subject: &str,
         payload: &[u8],
@@ -114,13 +114,15 @@ impl Tints {
             }
             None => {}
         }
-        let tracked = seq.and_then(|seq| world.tracked_at(stream, seq, Time::MAX));
+        let tracked =
+            seq.and_then(|seq| world.tracked_at(world.latest_stream(stream)?, seq, Time::MAX));
         let tracked = tracked.map(|(_, tracked)| tracked);
-        let places = tracked.iter().flat_map(|it| &it.placements).map(|place| &place.stream);
-        let mut streams = places.chain([stream]);
+        let places =
+            tracked.iter().flat_map(|it| &it.placements).map(|place| place.stream.address());
+        let mut streams = places.chain([stream.clone()]);
         let subject = tracked.map_or_else(|| subject.into(), |it| Arc::clone(&it.subject));
         let look = self.looks.find(LookOf::Subject, &subject);
-        match streams.find_map(|stream| self.origins.iter().find(|it| it.stream == *stream)) {
+        match streams.find_map(|stream| self.origins.iter().find(|it| it.stream == stream)) {
             Some(origin) if look.colour.is_none() => Topic { name: Arc::clone(&origin.name), look },
             _ => Topic { name: subject, look },
         }

@@ -150,7 +150,7 @@ fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
     let world = names.world();
     let line = |consumer: &ConsumerView<'_>| {
         let view = world.stream(consumer.cluster, consumer.stream)?;
-        if !world.consumer_log(view.key(), consumer.name)?.has_delivered_to(app) {
+        if !world.consumer_log(&consumer.key())?.has_delivered_to(app) {
             return None;
         }
         let tally = tally(world, &view, StreamReader::Consumer(consumer));
@@ -295,7 +295,7 @@ fn deleted_consumers<'a>(
     key: &StreamKey,
 ) -> impl Iterator<Item = &'a ConsumerLog> {
     let logs = world.consumer_logs(key).into_iter();
-    logs.filter(|log| world.consumer(view.cluster, view.name, &log.name).is_none())
+    logs.filter(|log| world.consumer(view.cluster, view.name, &log.key.name).is_none())
 }
 
 /// Returns the line about what a deleted consumer had done with a message, if it had delivered it and
@@ -316,5 +316,5 @@ fn deleted_line(world: &World, log: &ConsumerLog, message: MessageRef<'_>) -> Op
         None if let Some(max) = deliveries.given_up_at => describe_max_deliver(max),
         None => format!("The consumer had delivered the message. {DELETED_BEFORE_ACK}"),
     };
-    Some(Title::plain(&format!("Deleted consumer {}", log.name)).neutral_line(text))
+    Some(Title::plain(&format!("Deleted consumer {}", log.key.name)).neutral_line(text))
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::user_program::LibraryChange;
 use windtunnel_engine::client::{Call, OpId};
 use windtunnel_engine::kernel::{LoggedInput, Machine, Meter, ProcId, Span, Time, block_on};
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_engine::world::{Gate, Input, Workers, World};
 
 use super::changes::{self, Change, Configured, Plan};
@@ -42,7 +42,7 @@ pub struct Repeated {
     /// The world at its end.
     pub world: World,
     /// The streams that had no running majority at some time.
-    pub lost_majorities: BTreeSet<StreamKey>,
+    pub lost_majorities: BTreeSet<StreamAddress>,
     /// The actions that went another way, in order.
     pub remarks: Vec<Remark>,
     /// The operation that each action has begun, by the index of its input in the original run.
@@ -102,7 +102,7 @@ pub struct Repeat {
     is_waiting: bool,
     has_change: bool,
     /// The stream that the change may have placed on other servers, until a fault hits one of them.
-    placed_stream: Option<StreamKey>,
+    placed_stream: Option<StreamAddress>,
 }
 
 impl Repeat {
@@ -268,7 +268,7 @@ impl Repeat {
             }
         }
         remarks.sort_by_key(|remark| remark.action);
-        let other_leader = |(stream, leader): (StreamKey, ProcId)| {
+        let other_leader = |(stream, leader): (StreamAddress, ProcId)| {
             let original =
                 self.script.world.short_name(*self.script.first_leaders.get(&stream)?).to_owned();
             let changed = world.short_name(leader).to_owned();
@@ -500,7 +500,7 @@ impl Repeat {
     }
 
     /// Notes a fault that spares the changed stream only because of where its replicas happen to be.
-    fn remark_on_missed_replicas(&mut self, input: &Input, hit_in_original: &[StreamKey]) {
+    fn remark_on_missed_replicas(&mut self, input: &Input, hit_in_original: &[StreamAddress]) {
         let world = &self.runner.world;
         let Some((stream, server)) = self.placed_stream.as_ref().zip(hit_server(world, input))
         else {
@@ -530,7 +530,7 @@ fn heals_of_links(world: &World) -> VecDeque<Input> {
 
 /// Lets a stream begin on the server that led it first in the original run. With other replicas, it would
 /// get other servers too.
-fn keep_leader(script: &Script, stream: &StreamKey, plan: &mut Plan) {
+fn keep_leader(script: &Script, stream: &StreamAddress, plan: &mut Plan) {
     let Some(leader) = script.first_leaders.get(stream) else { return };
     let name = script.world.short_name(*leader);
     let cluster =

@@ -8,7 +8,7 @@ use windtunnel_engine::client::object::ObjectError;
 use windtunnel_engine::client::{self, Call, CallOutcome, OpId};
 use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, ProcId, ProcState, Span, Time};
 use windtunnel_engine::nats::api::ApiError;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_engine::world::{Event, EventKind, Fault, Input, Note, StreamView, World};
 
 /// The end of a call that an action has made.
@@ -24,7 +24,7 @@ pub(crate) struct EndedCall {
 
 /// The servers that have a stream before an input. Afterwards, one without its disk is no longer listed.
 struct ReplicaSet {
-    stream: StreamKey,
+    stream: StreamAddress,
     servers: Vec<ProcId>,
     /// The number of replicas, including those that were lost earlier.
     size: usize,
@@ -34,7 +34,7 @@ impl ReplicaSet {
     fn new(stream: &StreamView<'_>) -> Self {
         let servers: Vec<ProcId> = stream.replicas.iter().map(|replica| replica.server).collect();
         let configured = stream.config().and_then(|it| usize::try_from(it.num_replicas).ok());
-        Self { stream: stream.key(), size: servers.len().max(configured.unwrap_or(0)), servers }
+        Self { stream: stream.address(), size: servers.len().max(configured.unwrap_or(0)), servers }
     }
 }
 
@@ -47,7 +47,7 @@ struct OpenCall {
 }
 
 /// The servers that lead streams.
-pub(crate) type Leaders = BTreeMap<StreamKey, ProcId>;
+pub(crate) type Leaders = BTreeMap<StreamAddress, ProcId>;
 
 /// A world, and the state of the calls that were made in it.
 ///
@@ -79,7 +79,7 @@ pub(crate) struct Runner {
     /// For each stream, the server that led it when an action first found it with a leader.
     first_leaders: Arc<Leaders>,
     /// The streams that a fault has left with at most half of their replicas running.
-    pub(crate) lost_majorities: BTreeSet<StreamKey>,
+    pub(crate) lost_majorities: BTreeSet<StreamAddress>,
 }
 
 impl Runner {
@@ -200,7 +200,7 @@ impl Runner {
         let mut leaders = Leaders::clone(&self.first_leaders);
         for stream in self.world.streams() {
             if let Some(leader) = stream.leader() {
-                leaders.entry(stream.key()).or_insert(leader);
+                leaders.entry(stream.address()).or_insert(leader);
             }
         }
         leaders

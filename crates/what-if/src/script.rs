@@ -9,7 +9,7 @@ use windtunnel_engine::kernel::{
     InputReplayer, Link, Machine, Meter, ProcId, ProcState, Replayed, Span, Time, block_on,
 };
 use windtunnel_engine::world::faults::CRASH;
-use windtunnel_engine::world::results::{Count, StreamKey};
+use windtunnel_engine::world::results::{Count, StreamAddress};
 use windtunnel_engine::world::{Fault, Input, StreamView, TopologyError, World};
 
 use super::changes::{Configured, is_lookup_call};
@@ -24,7 +24,7 @@ pub(crate) struct Action {
     pub(crate) trigger: Trigger,
     pub(crate) roles: Roles,
     /// The streams that have a replica on the one server that it hits, if it is such a fault.
-    pub(crate) hit_streams: Vec<StreamKey>,
+    pub(crate) hit_streams: Vec<StreamAddress>,
     /// True if it was possible, and changed something.
     pub(crate) applied: bool,
     /// True if it healed the last broken link.
@@ -53,7 +53,7 @@ pub struct Script {
     /// The time from its beginning to its end.
     pub duration: Span,
     /// The streams that had no running majority at some time.
-    pub lost_majorities: BTreeSet<StreamKey>,
+    pub lost_majorities: BTreeSet<StreamAddress>,
     /// The intent of each input.
     pub(crate) actions: Vec<Action>,
     /// What happened between the last input and the end.
@@ -280,10 +280,10 @@ pub(crate) fn hit_server(world: &World, input: &Input) -> Option<ProcId> {
 }
 
 /// Returns the streams that have a replica on a server.
-pub(crate) fn streams_on(world: &World, server: ProcId) -> Vec<StreamKey> {
+pub(crate) fn streams_on(world: &World, server: ProcId) -> Vec<StreamAddress> {
     let mut streams = world.streams();
     streams.retain(|stream| stream.replicas.iter().any(|replica| replica.server == server));
-    streams.iter().map(StreamView::key).collect()
+    streams.iter().map(StreamView::address).collect()
 }
 
 /// Checks that an input is possible, and would have an effect.

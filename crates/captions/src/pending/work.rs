@@ -66,10 +66,9 @@ pub(super) fn in_progress(world: &World, work: &Unfinished) -> Option<Words> {
             Words::plain(format!("the consumer {} is paused for {}", consumer.name, left(until)))
         }
         Unfinished::AckWait { consumer, seq, until, .. } => {
-            let log = world.consumer_log(
-                world.stream(consumer.stream.cluster, &consumer.stream.name)?.key(),
-                &consumer.name,
-            );
+            let view =
+                world.consumer(consumer.stream.cluster, &consumer.stream.name, &consumer.name)?;
+            let log = world.consumer_log(&view.key());
             let has_nak = log.is_some_and(|log| log.nak_delay(*seq).is_some());
             Words::plain(format!(
                 "the {} for message {seq} in {} ends in {}",

@@ -152,8 +152,8 @@ fn times_done(cx: &Context<'_>, task: &Task) -> usize {
     else {
         return 1;
     };
-    let tracked = world.tracked_as(&finished.stream, finished.id);
-    tracked.map_or(1, |it| it.times_done(&finished.stream, &task.consumer))
+    let tracked = world.tracked_as(&finished.consumer.stream, finished.id);
+    tracked.map_or(1, |it| it.times_done(&finished.consumer))
 }
 
 /// Returns the story of an application that has a connection again.

@@ -6,17 +6,17 @@ use std::sync::Arc;
 use windtunnel_diagnosis::Tense;
 use windtunnel_diagnosis::cause::removal;
 use windtunnel_diagnosis::cause::state::DIVERGED;
-use windtunnel_engine::kernel::{ProcId, Time};
+use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::Storage;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_engine::world::results::{
-    Count, Eraser, Harm, HarmCause, Miss, RemovalCause, StreamKey,
+    ConsumerKey, Count, Eraser, Harm, HarmCause, Miss, RemovalCause, StreamKey,
 };
 use windtunnel_engine::world::{ClusterId, World};
 use windtunnel_model::caption_builder::CaptionBuilder;
 use windtunnel_query::Entity;
 use windtunnel_query::names::stream_name;
-use windtunnel_text::{capitalized, spelled};
+use windtunnel_text::{capitalized, short, spelled};
 
 use super::nouns::noun;
 use super::removed::foreign_acker;
@@ -25,6 +25,8 @@ use super::{Story, Topic};
 
 /// The most kinds of harm that are listed after the first.
 const MAX_FURTHER_KINDS: usize = 2;
+/// The most characters of a message ID or a subject in a sentence.
+const MAX_CODE_CHARS: usize = 32;
 
 impl Story {
     /// Returns the story of some of a world's harm; none for none. The worst gets a sentence with its cause,
@@ -67,7 +69,7 @@ pub fn harmed_stream(world: &World, stream: &StreamKey) -> Entity {
 }
 
 fn cluster_of(world: &World, stream: &StreamKey) -> ClusterId {
-    world.stream_by_key(stream).map_or(stream.jetstream.first_cluster(), |view| view.cluster)
+    world.stream_at(&stream.address()).map_or(stream.jetstream.first_cluster(), |view| view.cluster)
 }
 
 fn add_stream(out: CaptionBuilder, world: &World, stream: &StreamKey) -> CaptionBuilder {
@@ -79,6 +81,7 @@ fn add_stream(out: CaptionBuilder, world: &World, stream: &StreamKey) -> Caption
 const fn label(count: Count) -> &'static str {
     match count {
         Count::LostButCopied => "lost",
+        Count::DroppedAsDuplicate => "dropped",
         Count::Missed => "missed",
         Count::GivenUp => "max deliver",
         _ => count.state(),
@@ -121,16 +124,11 @@ impl Sentence<'_> {
             (Count::Lost | Count::LostButCopied, _) => self.lost(),
             (Count::RemovedUnread, HarmCause::Removed(cause)) => self.removed_unread(*cause),
             (Count::Undone, HarmCause::Removed(cause)) => self.removed_undone(*cause),
-            (_, HarmCause::Missed { copy, why }) => self.missed(copy, *why),
+            (Count::DroppedAsDuplicate, _) => self.dropped(),
+            (_, HarmCause::Missed { origin, why }) => self.missed(origin, *why),
             (Count::LeftBehind, _) => self.left_behind(),
             (Count::StoredTwice, _) => self.stored_twice(),
-            (Count::DoneTwice, cause) => {
-                let is_stored_twice = *cause == HarmCause::StoredTwice;
-                let why = if is_stored_twice { Count::StoredTwice } else { Count::DeliveredAgain };
-                let [state, why] = [Count::DoneTwice, why].map(Count::state);
-                let they_were = self.pick("it was", "they were");
-                self.passive(&format!("been {state}, because {they_were} {why}"))
-            }
+            (Count::DoneTwice, cause) => self.done_twice(cause),
             (Count::GivenUp, _) => self.given_up(),
             (Count::Repeated, _) => self.passive(
                 "been processed again, because the new consumer does not know the old one's acks",
@@ -147,7 +145,6 @@ impl Sentence<'_> {
             Count::Lost | Count::LostButCopied => {
                 (self.lost_together(), total(Count::Lost) + total(Count::LostButCopied))
             }
-            Count::Missed => return out,
             count => (self.harm.messages, total(count)),
         };
         if total > told {
@@ -216,16 +213,20 @@ impl Sentence<'_> {
     fn removed_unread(&self, cause: RemovalCause) -> CaptionBuilder {
         let out = self.stream(start(""));
         let out = match (cause, &self.harm.consumer) {
-            (RemovalCause::Unwanted | RemovalCause::Unneeded | RemovalCause::Abandoned, _) => {
-                out.text(&format!(" has dropped {} that no one had read,", self.messages()))
-            }
+            (
+                RemovalCause::Unwanted
+                | RemovalCause::Unneeded
+                | RemovalCause::Abandoned
+                | RemovalCause::Excluded,
+                _,
+            ) => out.text(&format!(" has dropped {} that no one had read,", self.messages())),
             (_, Some(consumer)) if self.is_watcher(consumer) => {
                 let (what, them) = (self.messages(), self.them());
                 out.text(&format!(" has removed {what} in a burst before a watcher got {them},"))
             }
             (_, Some(consumer)) => out
                 .text(&format!(" has removed {} that ", self.messages()))
-                .code(consumer)
+                .code(&consumer.name)
                 .text(" had not read,"),
             (_, None) => {
                 out.text(&format!(" has removed {}", self.counted(self.harm.messages, "unread ")))
@@ -236,10 +237,9 @@ impl Sentence<'_> {
 
     /// Returns whether a consumer is that of a watch, whose name a client library has made up. Only a burst
     /// harms one.
-    fn is_watcher(&self, consumer: &Arc<str>) -> bool {
-        let stream = &self.harm.kind.stream;
-        let log = self.world.consumer_log(stream.clone(), consumer);
-        BucketKind::from_stream_name(&stream.name).is_some()
+    fn is_watcher(&self, consumer: &ConsumerKey) -> bool {
+        let log = self.world.consumer_log(consumer);
+        BucketKind::from_stream_name(&consumer.stream.name).is_some()
             && log.is_some_and(|it| !it.config.is_durable())
     }
 
@@ -257,12 +257,48 @@ impl Sentence<'_> {
 
     fn foreign_acker(&self) -> Option<ProcId> {
         let stream = &self.harm.kind.stream;
-        let (id, _) = self.world.tracked_at(stream, self.harm.seq?, Time::MAX)?;
-        foreign_acker(self.world, stream, id)
+        let mut places = self.world.latest_harmed(self.harm)?.placements.iter();
+        foreign_acker(self.world, stream, places.rfind(|it| it.stream == *stream)?.id)
     }
 
-    fn missed(&self, copy: &StreamKey, why: Miss) -> CaptionBuilder {
-        let out = add_stream(start(""), self.world, copy);
+    fn dropped(&self) -> CaptionBuilder {
+        let Self { world, harm } = *self;
+        let (what, them) = (self.messages(), self.them());
+        let out = self
+            .stream(start(""))
+            .text(&format!(" has acknowledged {what} without storing {them}"));
+        let Some(dropped) = world.latest_harmed(harm).and_then(|it| it.dropped()) else {
+            return out;
+        };
+        let out = out
+            .text(self.pick(", because its ID ", ". The latest one's ID "))
+            .code(&short(&dropped.id, MAX_CODE_CHARS))
+            .text(&format!(" was already that of message {}", dropped.earlier.seq));
+        match world.tracked_as(&dropped.stream, dropped.earlier) {
+            Some(earlier) if earlier.subject != harm.subject => {
+                out.text(" on ").code(&short(&earlier.subject, MAX_CODE_CHARS))
+            }
+            _ => out,
+        }
+    }
+
+    fn done_twice(&self, cause: &HarmCause) -> CaptionBuilder {
+        let out = self.passive(&format!("been {}", Count::DoneTwice.state()));
+        let because = |count: Count| {
+            format!(", because {} {}", self.pick("it was", "they were"), count.state())
+        };
+        match cause {
+            HarmCause::StoredTwice => out.text(&because(Count::StoredTwice)),
+            HarmCause::DeliveredAgain => out.text(&because(Count::DeliveredAgain)),
+            HarmCause::NewConsumer => out
+                .text(", because the consumer was created again, and knew nothing of earlier acks"),
+            _ => out,
+        }
+    }
+
+    fn missed(&self, origin: &StreamKey, why: Miss) -> CaptionBuilder {
+        let add_origin = |out| add_stream(out, self.world, origin);
+        let out = self.stream(start(""));
         let out = out.text(&format!(" has missed {}", self.messages()));
         let them = self.them();
         let origin_has = match why {
@@ -279,12 +315,12 @@ impl Sentence<'_> {
                 return out.text(&format!(", because it had already seen {ids}"));
             }
             Miss::Rejected => {
-                let out = self.stream(out.text(" from "));
+                let out = add_origin(out.text(" from "));
                 return out.text(&format!(", because its own limits left no room for {them}"));
             }
-            Miss::Passed => return self.stream(out.text(" from ")),
+            Miss::Passed => return add_origin(out.text(" from ")),
         };
-        self.stream(out.text(if why == Miss::SequenceReused { ", because " } else { ": " }))
+        add_origin(out.text(if why == Miss::SequenceReused { ", because " } else { ": " }))
             .text(&origin_has)
     }
 
@@ -292,8 +328,7 @@ impl Sentence<'_> {
         let Self { world, harm } = *self;
         let origin = cluster_of(world, &harm.kind.stream);
         let mut promoted = world.divergences();
-        promoted
-            .retain(|it| it.origin.cluster == origin && *it.origin.name == harm.kind.stream.name);
+        promoted.retain(|it| *it.origin.key == harm.kind.stream);
         // A publish that both streams take may still be on its way.
         if promoted.iter().any(|it| world.are_joined(origin, it.promoted.cluster)) {
             let out = start(&format!("The promoted mirror lacks {} that ", self.messages()));
@@ -311,7 +346,7 @@ impl Sentence<'_> {
         let out = self.passive(Count::GivenUp.state());
         let Some(consumer) = &self.harm.consumer else { return out };
         out.text(", so the consumer ")
-            .code(consumer)
+            .code(&consumer.name)
             .text(&format!(" has given up on {}", self.them()))
     }
 
@@ -321,10 +356,10 @@ impl Sentence<'_> {
     }
 
     fn stored_twice(&self) -> CaptionBuilder {
-        let Harm { kind, messages, seq, .. } = self.harm;
+        let Harm { kind, messages, .. } = self.harm;
         let out = self.stream(start("")).text(&format!(" has stored {}", self.messages()));
-        let tracked = seq.and_then(|seq| self.world.tracked_at(&kind.stream, seq, Time::MAX));
-        let places = tracked.iter().flat_map(|(_, message)| &message.placements);
+        let tracked = self.world.latest_harmed(self.harm);
+        let places = tracked.iter().flat_map(|message| &message.placements);
         let seqs: Vec<u64> =
             places.filter(|it| it.stream == kind.stream).map(|it| it.id.seq).collect();
         match seqs[..] {
@@ -362,7 +397,12 @@ impl Sentence<'_> {
         if number == 1 {
             return format!("one {adjective}{latest}");
         }
-        let stream = self.world.stream_by_key(&self.harm.kind.stream);
+        // A copy's messages have the subjects of its origin.
+        let stream = match &self.harm.kind.cause {
+            HarmCause::Missed { origin, .. } => origin,
+            _ => &self.harm.kind.stream,
+        };
+        let stream = self.world.stream_by_key(stream);
         let is_mixed = stream.is_some_and(|it| it.subjects().iter().any(|it| noun(it) != latest));
         format!("{} {adjective}{}s", spelled(number), if is_mixed { "message" } else { latest })
     }

@@ -4,7 +4,7 @@
 use windtunnel_engine::kernel::{EventKind, Span};
 use windtunnel_engine::nats::Delivery;
 use windtunnel_engine::world::StreamName;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_query::events::causes::causes;
 
 use super::Context;
@@ -38,9 +38,10 @@ pub(super) fn arriving(cx: &Context<'_>, stream: &str) -> Option<RemoteCopy> {
         return None;
     }
     // The delivery's timestamp only identifies the message, because the origin's clock may be wrong.
-    let origin = StreamKey { jetstream: world.jetstream_of(sender), name: delivery.stream };
-    let (id, tracked) = world.tracked_at(&origin, delivery.stream_seq, delivery.stored)?;
-    let stored = tracked.placements.iter().find(|it| it.stream == origin && it.id == id)?;
+    let jetstream = world.jetstream_of(sender);
+    let origin = world.latest_stream(&StreamAddress { jetstream, name: delivery.stream })?;
+    let (id, tracked) = world.tracked_at(origin, delivery.stream_seq, delivery.stored)?;
+    let stored = tracked.placements.iter().find(|it| it.stream == *origin && it.id == id)?;
     let mut earlier = Vec::new();
     for copy in tracked.placements.iter().filter(|it| it.is_copy() && it.cluster != stored.cluster)
     {

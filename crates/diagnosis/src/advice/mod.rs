@@ -51,7 +51,9 @@ pub(crate) fn advise(fact: &Fact, now: &World) -> Option<Advice> {
 }
 
 fn has_expired(now: &World, stream: &StreamRef, consumer: &str) -> bool {
-    let log = stream.find(now).and_then(|view| now.consumer_log(view.key(), &consumer.into()));
+    let log = stream
+        .find(now)
+        .and_then(|view| now.consumer_log(now.latest_consumer(&view.key(), consumer)?));
     log.is_some_and(|log| log.expired_after.is_some())
 }
 

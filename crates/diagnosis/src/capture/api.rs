@@ -91,8 +91,8 @@ impl Asked<'_> {
     }
 
     fn kept_position(self, info: &ConsumerInfo) -> Option<Surprise> {
-        let stream = self.world().stream(self.cluster, &info.stream_name)?;
-        let log = self.world().consumer_log(stream.key(), &info.name.as_str().into())?;
+        let consumer = self.world().consumer(self.cluster, &info.stream_name, &info.name)?;
+        let log = self.world().consumer_log(&consumer.key())?;
         let is_unchanged = log.configured < self.request.sent.at;
         (is_unchanged && info.delivered.consumer_seq > 0).then(|| Surprise::ConsumerExisted {
             name: info.name.clone(),

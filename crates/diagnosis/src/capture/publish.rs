@@ -9,7 +9,7 @@ use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::nats::time::parse_go_duration;
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
 use windtunnel_engine::world::results::{
-    Answered, CallId, OutcomeReason, RemovalCause, Removed, StreamKey,
+    Answered, CallId, OutcomeReason, RemovalCause, Removed, StreamAddress,
 };
 use windtunnel_engine::world::{StreamName, World};
 
@@ -55,13 +55,13 @@ impl Asked<'_> {
     /// Returns what an ordinary ack does not say about its message.
     fn surprise_in(self, ack: &PubAck) -> Option<Surprise> {
         let world = self.world();
-        let stream = StreamKey {
+        let stream = world.latest_stream(&StreamAddress {
             jetstream: world.jetstream_of(self.place()),
             name: ack.stream.as_str().into(),
-        };
+        })?;
         let placement = |seq| {
-            let (id, tracked) = world.tracked_at(&stream, seq, Time::MAX)?;
-            tracked.placement(&stream, id)
+            let (id, tracked) = world.tracked_at(stream, seq, Time::MAX)?;
+            tracked.placement(stream, id)
         };
         let stored = placement(ack.seq)?;
         if let Some(removal) = &stored.removal

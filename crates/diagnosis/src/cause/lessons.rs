@@ -74,6 +74,7 @@ const fn lesson_for_message(fate: &Fate) -> Option<&'static str> {
                 RemovalCause::Dequeued
                 | RemovalCause::Unneeded
                 | RemovalCause::Abandoned
+                | RemovalCause::Excluded
                 | RemovalCause::Unwanted,
             ..
         }) => "limits-interest-work-queue",

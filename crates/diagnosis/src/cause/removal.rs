@@ -29,6 +29,7 @@ pub const fn label(cause: RemovalCause) -> &'static str {
         RemovalCause::Dequeued => "consumed",
         RemovalCause::Unneeded => "no interest left",
         RemovalCause::Abandoned => "consumer gone",
+        RemovalCause::Excluded => "filter changed",
         RemovalCause::Unwanted => "no interest",
         RemovalCause::Replaced(_) => "replaced",
         RemovalCause::Deleted | RemovalCause::StreamDeleted => "on request",
@@ -54,6 +55,11 @@ pub fn reason(cause: RemovalCause, count: u64, tense: Tense) -> String {
         RemovalCause::Abandoned => {
             format!("because the last consumer that needed {them} was deleted")
         }
+        RemovalCause::Excluded => {
+            format!(
+                "because the last consumer that needed {them} got a filter that excluded {them}"
+            )
+        }
         RemovalCause::Unwanted => {
             format!("because no consumer {} interested in {them}", tense.pick("is", "was"))
         }
@@ -76,9 +82,13 @@ pub(crate) fn removal_clause(past: Past<'_>, removal: &Removed) -> String {
         (RemovalCause::Deleted, Some(app)) => return format!("was deleted by {}", past.name(app)),
         (_, Some(app)) => format!(" by {}", past.name(app)),
         (RemovalCause::Dequeued, _) => " (work queue retention)".to_owned(),
-        (RemovalCause::Unneeded | RemovalCause::Abandoned | RemovalCause::Unwanted, _) => {
-            " (interest retention)".to_owned()
-        }
+        (
+            RemovalCause::Unneeded
+            | RemovalCause::Abandoned
+            | RemovalCause::Excluded
+            | RemovalCause::Unwanted,
+            _,
+        ) => " (interest retention)".to_owned(),
         _ => String::new(),
     };
     format!("was removed {}{agent}", reason(removal.cause, 1, Tense::Past))

@@ -24,7 +24,7 @@ pub(crate) fn describe_final(
                 Some(describe_filtered_out(message.subject, config.filters(), Tense::Past))
             }
             MessageStatus::BeforeStart
-                if message.removal.is_some_and(|it| it.moment.at <= log.created) =>
+                if message.removal.is_some_and(|it| it.moment.at <= log.key.created) =>
             {
                 describe_already_gone(past, message, "consumer was created")
             }

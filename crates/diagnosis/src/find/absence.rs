@@ -18,7 +18,7 @@ pub(crate) fn latest_event(world: &World, view: &StreamView<'_>) -> Option<Found
     let log = world.stream_log(&key)?;
     let last_seq = view.replicas.iter().map(|replica| replica.stream.store().last_seq()).max()?;
     // A restarted replica gets its messages back from its log, so nothing is lost until it has caught up.
-    if let Some(highest) = world.placements(&key).find(|it| it.id.at >= log.created)
+    if let Some(highest) = world.placements(&key).next()
         && highest.id.seq > last_seq
         && view.is_caught_up()
     {

@@ -15,7 +15,7 @@ use crate::stream_ref::StreamRef;
 
 /// Returns why a stream has no consumer with this name.
 pub(crate) fn missing(world: &World, view: &StreamView<'_>, name: &str) -> Found<ConsumerCause> {
-    let log = world.consumer_log(view.key(), &name.into());
+    let log = world.latest_consumer(&view.key(), name).and_then(|key| world.consumer_log(key));
     let deletion = log.and_then(|log| log.deletion);
     let reason = if let Some(threshold) = log.and_then(|log| log.expired_after) {
         ConsumerReason::Expired { threshold }
@@ -89,7 +89,7 @@ pub(crate) fn empty_wait(world: &World, view: &ConsumerView<'_>) -> Option<Found
     let redeliveries = consumer.pending().filter(|it| !consumer.is_last_delivery(it.deliveries));
     if let Some(next) = redeliveries.min_by_key(|it| it.deadline) {
         let message = stream.best()?.stream.store().get(next.sseq)?;
-        let deliveries = world.consumer_log(stream.key(), view.name)?.deliveries(message.id())?;
+        let deliveries = world.consumer_log(&view.key())?.deliveries(message.id())?;
         let has_nak = deliveries.nak().is_some();
         let crashed = deliveries.receiver.filter(|app| !has_nak && world.is_down(*app));
         let crashed = crashed.map(|app| world.name(app).to_owned());

@@ -7,7 +7,7 @@ use windtunnel_engine::jetstream::stream::check_update;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::nats::subject::matches;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_engine::world::{ClusterId, JetStreamId, StreamView, World};
 
 use crate::cause::stream::{Difference, StreamCause};
@@ -68,7 +68,8 @@ pub(crate) fn missing(
 ) -> Found<StreamCause> {
     let stream = StreamRef::new(world, cluster, name);
     let jetstream = world.topology().jetstream_of(cluster);
-    let log = world.stream_log(&StreamKey { jetstream, name: name.into() });
+    let latest = world.latest_stream(&StreamAddress { jetstream, name: name.into() });
+    let log = latest.and_then(|key| world.stream_log(key));
     let deletion = log.and_then(|log| log.deletion);
     let streams = world.streams();
     let namesake = streams.iter().find(|view| **view.name == *name && deletion.is_none());

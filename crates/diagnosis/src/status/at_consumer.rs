@@ -4,7 +4,7 @@
 use windtunnel_engine::jetstream::consumer::{DeliveryKind, Hold, PendingView};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{AckPolicy, ConsumerConfig};
-use windtunnel_engine::world::results::{Deliveries, StreamKey};
+use windtunnel_engine::world::results::Deliveries;
 use windtunnel_engine::world::{
     ConsumerView, Holder, MessageRef, MessageStatus, StreamReader, StreamView, World,
 };
@@ -40,19 +40,12 @@ pub fn is_left_behind(world: &World, view: &ConsumerView<'_>) -> bool {
 
 /// Returns whether a message reached max deliver, but an app finished it anyway. The server accepts such a
 /// late ack without reporting it, so the consumer's log does not show it.
-pub fn is_done_late(
-    world: &World,
-    stream: &StreamKey,
-    view: &ConsumerView<'_>,
-    message: MessageRef<'_>,
-) -> bool {
-    let deliveries =
-        world.consumer_log(stream.clone(), view.name).and_then(|log| log.deliveries(message.id));
+pub fn is_done_late(world: &World, view: &ConsumerView<'_>, message: MessageRef<'_>) -> bool {
+    let key = view.key();
+    let deliveries = world.consumer_log(&key).and_then(|log| log.deliveries(message.id));
     deliveries.is_some_and(|it| it.given_up_at.is_some() && it.end.is_none())
         && view.best().is_some_and(|it| !it.consumer.has_given_up(message.id.seq))
-        && world
-            .tracked_as(stream, message.id)
-            .is_some_and(|it| it.times_done(stream, view.name) > 0)
+        && world.tracked_as(&key.stream, message.id).is_some_and(|it| it.times_done(&key) > 0)
 }
 
 /// Returns whether a push consumer without a subscriber should have one. That is not so if a client library
@@ -91,19 +84,19 @@ pub(super) struct AtConsumer<'a> {
 impl AtConsumer<'_> {
     /// Returns the recorded sentences about a status, if it is final.
     pub(super) fn recorded(&self, status: MessageStatus) -> Option<String> {
-        let Self { world, stream, message, view, .. } = *self;
+        let Self { world, message, view, .. } = *self;
         let consumer = view.best()?.consumer;
         let has_passed =
             consumer.has_passed(message.id.seq) && consumer.pending_ack(message.id.seq).is_none();
         if !has_passed && message.removal.is_none() {
             return None;
         }
-        let log = world.consumer_log(stream.key(), view.name)?;
+        let log = world.consumer_log(&view.key())?;
         let mut text = describe_final(world.past(), log, message, status)?;
         if is_wanted_too_late(status, message, StreamReader::Consumer(view)) {
             text.push_str(" The filter was changed later, but that does not rewind the consumer.");
         }
-        if is_done_late(world, &stream.key(), view, message) {
+        if is_done_late(world, view, message) {
             text.push_str(" An app finished processing it anyway.");
         }
         Some(text)
@@ -169,8 +162,8 @@ impl AtConsumer<'_> {
 
     /// Returns a clause about what is holding back a delivery, with details from the present.
     fn describe_hold(&self, hold: Hold) -> String {
-        let Self { world, stream, view, config, .. } = *self;
-        let log = world.consumer_log(stream.key(), view.name);
+        let Self { world, view, config, .. } = *self;
+        let log = world.consumer_log(&view.key());
         let details = match hold {
             Hold::Paused(end) | Hold::Pacing(end) => {
                 format!(" ({} left)", rounded_span(end.since(world.now())))
@@ -222,13 +215,13 @@ impl AtConsumer<'_> {
         let Self { world, stream, view, config, .. } = *self;
         for log in world.consumer_logs(&stream.key()) {
             // Under the consumer's own name, the other consumer is its deleted predecessor.
-            let has_same_name = log.name == *view.name;
+            let has_same_name = log.key.name == *view.name;
             let Some(log) = (if has_same_name { log.predecessor.as_deref() } else { Some(log) })
             else {
                 continue;
             };
             let Some(deliveries) = log.deliveries(self.message.id) else { continue };
-            let name = &log.name;
+            let name = &log.key.name;
             let is_deleted =
                 has_same_name || world.consumer(stream.cluster, stream.name, name).is_none();
             if !is_deleted

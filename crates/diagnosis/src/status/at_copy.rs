@@ -2,7 +2,7 @@
 
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::StreamSource;
-use windtunnel_engine::world::results::{Miss, StreamKey};
+use windtunnel_engine::world::results::Miss;
 use windtunnel_engine::world::{MessageRef, MessageStatus, Obstacle, StreamView, World};
 
 use crate::cause::outage::OutageCause;
@@ -86,9 +86,11 @@ impl AtCopy<'_> {
     fn has_lost_copy(&self) -> bool {
         let Self { world, message, copy, source } = *self;
         let Some(best) = copy.best() else { return false };
-        let Some(jetstream) = world.origin_jetstream(copy.cluster, source) else { return false };
-        let origin = StreamKey { jetstream, name: source.name.as_str().into() };
-        let Some(tracked) = world.tracked_as(&origin, message.id) else { return false };
+        let origin = world.origin_address(&copy.key(), source);
+        let origin = origin.and_then(|address| world.latest_stream(&address));
+        let Some(tracked) = origin.and_then(|it| world.tracked_as(it, message.id)) else {
+            return false;
+        };
         tracked.placements_in(copy).any(|place| {
             let stored = best.stream.store().get(place.id.seq);
             place.removal.is_none() && stored.is_none_or(|it| it.id() != place.id)

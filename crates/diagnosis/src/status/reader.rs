@@ -36,8 +36,7 @@ pub fn status(
         StreamReader::Consumer(view) => view,
     };
     let Some(config) = view.config() else { return found };
-    let deliveries =
-        world.consumer_log(stream.key(), view.name).and_then(|log| log.deliveries(message.id));
+    let deliveries = world.consumer_log(&view.key()).and_then(|log| log.deliveries(message.id));
     let at = AtConsumer { world, stream, message, view, config, deliveries };
     let why = deliveries.and_then(describe_redelivery);
     found.recorded = at.recorded(status);

@@ -71,7 +71,7 @@ pub fn tally(world: &World, stream: &StreamView<'_>, reader: StreamReader<'_>) -
     let has_unchecked_removals = unchecked.any(|it| it.removal.is_some());
     let mut tally = Tally { total, older, has_unchecked_removals, ..Tally::default() };
     let log = match reader {
-        StreamReader::Consumer(view) => world.consumer_log(key.clone(), view.name),
+        StreamReader::Consumer(view) => world.consumer_log(&view.key()),
         StreamReader::Copy { .. } => None,
     };
     let mut notable = None;

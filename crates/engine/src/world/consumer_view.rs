@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::jetstream::api::{ConsumerCall, Endpoint};
 use crate::jetstream::consumer::{Consumer, PendingView, WaitingView};
-use crate::kernel::{ProcId, ProcState};
+use crate::kernel::{ProcId, ProcState, Time};
 use crate::nats::api::{ConsumerConfig, ConsumerInfo, Response, to_json_text};
 use crate::server::{GroupRaft, HostedConsumer};
 
@@ -37,6 +37,8 @@ pub struct ConsumerReplica<'a> {
     pub state: ProcState,
     /// The replica.
     pub consumer: &'a Consumer,
+    /// The creation time of the stream on that server.
+    pub(super) stream_created: Time,
     /// The server's member of the consumer's group.
     pub raft: Option<&'a GroupRaft>,
     /// True if this server leads the consumer, as far as it knows.
@@ -146,6 +148,7 @@ impl World {
                         server,
                         state,
                         consumer,
+                        stream_created: hosted.stream.created(),
                         raft: group.as_ref().map(|(_, member)| &member.raft),
                         is_leader: *leading,
                     });

@@ -15,7 +15,7 @@ use crate::kernel::{EventKind, ProcId};
 use crate::nats::api::{AckPolicy, StreamSource};
 
 use super::results::{
-    Acknowledgement, ConsumerLog, Deliveries, Miss, Placement, RemovalCause, Removed, StreamKey,
+    Acknowledgement, ConsumerLog, Deliveries, Miss, Placement, RemovalCause, Removed,
 };
 use super::{ConsumerView, StreamView, World};
 
@@ -154,8 +154,7 @@ impl Statuses<'_> {
         let Some(best) = view.best() else { return MessageStatus::Waiting(None) };
         let consumer = best.consumer;
         let seq = message.id.seq;
-        let stream = StreamKey { jetstream: view.jetstream, name: Arc::clone(view.stream) };
-        let log = self.world.consumer_log(stream, view.name);
+        let log = self.world.consumer_log(&view.key());
         let is_stored = message.removal.is_none();
         if is_stored && let Some(wait) = consumer.pending_ack(seq) {
             let is_last_delivery = consumer.is_last_delivery(wait.deliveries);
@@ -193,35 +192,32 @@ impl Statuses<'_> {
         source: &StreamSource,
     ) -> MessageStatus {
         let world = self.world;
-        let (Some(best), Some(origin)) = (view.best(), world.origin_key(&view.key(), source))
+        let (Some(best), Some(origin)) = (view.best(), world.origin_address(&view.key(), source))
         else {
             return MessageStatus::Waiting(None);
         };
         let store = best.stream.store();
         let StoredId { seq, at } = message.id;
         let is_mirror = best.stream.config().mirror.is_some();
-        let stream_log = world.stream_log(&view.key());
-        let log = stream_log.and_then(|log| log.copy(source));
+        let log = world.stream_log(&view.key()).and_then(|log| log.copy(source));
         let is_shifted = || log.is_some_and(|log| log.origin_seq(message.id) != seq);
         if is_mirror && store.get(seq).is_some_and(|copy| copy.at == at) && !is_shifted() {
             return MessageStatus::Copied(Some(seq));
         }
-        let tracked = world.tracked_as(&origin, message.id);
+        let origin = world.latest_stream(&origin);
+        let tracked = origin.and_then(|origin| world.tracked_as(origin, message.id));
         if log.is_some_and(|log| log.has_dropped(message.id))
             && tracked.is_some_and(|it| it.missed_by(&view.key()).is_none())
         {
             return MessageStatus::Duplicate;
         }
-        // A copy that was lost in a crash, or was in an earlier stream of this name, will be made again.
+        // A copy that was lost in a crash will be made again.
         let is_valid_copy = |copy: &&Placement| {
-            let is_removed =
-                copy.removal.as_ref().is_some_and(|it| it.cause != RemovalCause::StreamDeleted);
-            store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
-                || (is_removed && stream_log.is_some_and(|it| copy.moment >= it.since))
+            copy.removal.is_some() || store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
         };
         // A publisher's retries are tracked as one message, but each try is copied or missed on its own.
         let is_retried = tracked.is_some_and(|it| {
-            it.placements.iter().any(|it| it.stream == origin && it.id != message.id)
+            it.placements.iter().any(|it| Some(&it.stream) == origin && it.id != message.id)
         });
         let is_of_this_try =
             |copy: &&Placement| !is_retried || copy.origin_seq == NonZeroU64::new(seq);
@@ -230,8 +226,7 @@ impl Statuses<'_> {
             return MessageStatus::Copied(Some(copy.id.seq));
         }
         let misses = tracked.iter().flat_map(|it| &it.missed);
-        let mut own_misses =
-            misses.filter(|it| it.copy == view.key() && it.copy_created == best.stream.created());
+        let mut own_misses = misses.filter(|it| it.copy == view.key());
         if let Some(miss) = own_misses.find(|it| !is_retried || it.id == message.id) {
             return MessageStatus::Missed(miss.why);
         }
@@ -305,20 +300,20 @@ fn without_delivery(
     message: MessageRef<'_>,
     is_before_start: bool,
 ) -> MessageStatus {
-    if message.removal.is_some_and(|it| it.moment.at <= log.created) {
+    if message.removal.is_some_and(|it| it.moment.at <= log.key.created) {
         return MessageStatus::BeforeStart;
     }
+    let is_missed = message.removal.is_some_and(|it| it.missed_by.contains(&log.key));
     let Some(config) = log.config_for(message.id, message.removal) else {
         return MessageStatus::Done;
     };
-    if !config.matches(message.subject) {
+    // The edit of a filter can itself remove a message that the consumer was still to get.
+    if !is_missed && !config.matches(message.subject) {
         return MessageStatus::FilteredOut;
     }
     match message.removal {
         _ if log.has_delivered_earlier(message.id) => MessageStatus::Missed(Miss::SequenceReused),
-        Some(removal) if removal.missed_by.contains(&log.name) => {
-            MessageStatus::Missed(Miss::Removed)
-        }
+        _ if is_missed => MessageStatus::Missed(Miss::Removed),
         _ if is_before_start => MessageStatus::BeforeStart,
         _ if log.may_have_forgotten(message.id) => MessageStatus::Done,
         Some(_) => MessageStatus::BeforeStart,

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::jetstream::store::{StoredId, StoredMessage};
 use windtunnel_engine::kernel::{ProcId, RecordedMoment, Time};
-use windtunnel_engine::world::results::{Placement, StreamKey, TrackedMessage};
+use windtunnel_engine::world::results::{Placement, StreamAddress, StreamKey, TrackedMessage};
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_lesson::saved_run::FollowedMessage;
 use windtunnel_query::Entity;
@@ -28,10 +28,9 @@ impl MessageKey {
     /// Returns the key of an entity, if it is a message that this world has stored.
     pub fn from_entity(world: &World, entity: &Entity) -> Option<Self> {
         let Entity::Message { cluster, stream, seq } = entity else { return None };
-        let stream = StreamKey {
-            jetstream: world.topology().jetstream_of(*cluster),
-            name: Arc::clone(stream),
-        };
+        let jetstream = world.topology().jetstream_of(*cluster);
+        let address = StreamAddress { jetstream, name: Arc::clone(stream) };
+        let stream = world.latest_stream(&address)?.clone();
         let (id, _) = world.tracked_at(&stream, *seq, Time::MAX)?;
         Some(Self { stream, id })
     }
@@ -47,11 +46,17 @@ impl MessageKey {
 
     /// Returns the key of the message that a link follows, if this world has stored it.
     pub fn linked(world: &World, link: &FollowedMessage) -> Option<Self> {
-        let stream = StreamKey { jetstream: link.jetstream, name: link.stream.as_str().into() };
+        let address =
+            StreamAddress { jetstream: link.jetstream, name: link.stream.as_str().into() };
+        let streams = world.streams_ever_at(&address);
+        let stored_by = |until| {
+            streams.iter().rev().find_map(|(stream, _)| {
+                let (id, _) = world.tracked_at(stream, link.seq, until)?;
+                Some(Self { stream: (*stream).clone(), id })
+            })
+        };
         // Another engine may store the message a little later.
-        let stored_by = |until| world.tracked_at(&stream, link.seq, until);
-        let (id, _) = stored_by(link.stored).or_else(|| stored_by(Time::MAX))?;
-        Some(Self { stream, id })
+        stored_by(link.stored).or_else(|| stored_by(Time::MAX))
     }
 
     /// Returns the message's identity for a shared link that opens at the moment `shown`.

@@ -3,7 +3,7 @@
 use windtunnel_diagnosis::cause::state::NO_LEADER;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::results::{
-    CountedMessage, Downtime, Period, Placement, PublishOutcome, TrackedMessage,
+    CountedMessage, Downtime, Dropped, Period, Placement, PublishOutcome, TrackedMessage,
 };
 use windtunnel_query::format::clock;
 use windtunnel_text::{count, escaped, grouped, list};
@@ -107,10 +107,10 @@ impl Runs {
 
 fn period_row(period: &Period) -> ListingRow {
     let length = period_length(period);
-    let mut what = match (&period.client, &*period.stream) {
+    let mut what = match (&period.client, &period.stream) {
         (None, _) => format!("It had {NO_LEADER} for {length}."),
-        (Some(_), "") => format!("No stream listened on its subject for {length}."),
-        (Some(_), stream) => format!("Its publishes to {stream} failed for {length}."),
+        (Some(_), None) => format!("No stream listened on its subject for {length}."),
+        (Some(_), Some(stream)) => format!("Its publishes to {} failed for {length}.", stream.name),
     };
     if period.client.is_some() && !period.is_over {
         what.push_str(" It has received no answer since.");
@@ -155,6 +155,16 @@ fn story(message: &TrackedMessage) -> String {
         let seqs: Vec<String> = places.iter().map(|place| place.id.seq.to_string()).collect();
         let stream = places.first().map_or("", |place| &*place.stream.name);
         sentences.push(format!("{stream} stored it as {}.", list(&seqs)));
+    }
+    if let Some(Dropped { stream, id, earlier, .. }) = message.dropped() {
+        sentences.push(format!(
+            "{} did not store it, because its ID \"{id}\" was already that of message {}.",
+            stream.name, earlier.seq
+        ));
+    }
+    let copies: Vec<&str> = message.counted_misses().map(|miss| &*miss.copy.name).collect();
+    if !copies.is_empty() {
+        sentences.push(format!("{} missed it.", list(&copies)));
     }
     if message.redeliveries > 0 {
         sentences

@@ -17,8 +17,9 @@ pub use chart::{ChartKind, ResultsChart};
 pub use listing::{Listing, ListingRow, RowTarget};
 
 /// The sentence that explains when two publishes count as the same message.
-pub const SAME_MESSAGE: &str = "Two publishes are the same message if they share a Nats-Msg-Id, or if \
-    the second is a retry of the first or a duplicate made by a fault. Identical payloads are not enough.";
+pub const SAME_MESSAGE: &str = "Two publishes are the same message if they go to one stream with the \
+    same Nats-Msg-Id, subject and payload, or if the second is a retry of the first or a duplicate made by a \
+    fault. An equal ID or payload alone is not enough.";
 
 /// The note on the headline of a run with a program.
 const INFERRED: &str = "For a program, a publish counts when it is sent, not when the call is made. The \
@@ -131,6 +132,7 @@ impl Runs {
                 Count::StillOpen
                 | Count::NoAckRequested
                 | Count::LostButCopied
+                | Count::DroppedAsDuplicate
                 | Count::RemovedUnread
                 | Count::Undone
                 | Count::Missed

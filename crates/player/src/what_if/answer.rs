@@ -91,7 +91,7 @@ impl Answer {
         let mut streams: Vec<StreamName> = marked_streams
             .map(|(cluster, name)| StreamName { cluster, name: name.clone() })
             .collect();
-        let changed = change.stream(&worlds[0]).and_then(|key| worlds[0].stream_by_key(&key));
+        let changed = change.stream(&worlds[0]).and_then(|key| worlds[0].stream_at(&key));
         streams.extend(changed.map(|stream| stream.stream_name()));
         let mut regions: Vec<ClusterId> = streams.iter().map(|stream| stream.cluster).collect();
         let mut shown = streams.first().and_then(|stream| flow_in_large_world(&worlds[0], stream));

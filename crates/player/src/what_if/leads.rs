@@ -3,7 +3,7 @@
 
 use windtunnel_engine::nats::api::{DeliverPolicy, Discard, Limit, Retention};
 use windtunnel_engine::world::results::{
-    ConsumerLog, Count, Downtime, RemovalCause, Results, StreamKey,
+    ConsumerLog, Count, Downtime, RemovalCause, Results, StreamAddress,
 };
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_what_if::{ChangeKind, ConfigTarget, kinds};
@@ -25,7 +25,7 @@ struct Lead {
     relevance: Relevance,
     kind: &'static str,
     /// The stream; none if the setting leads for all its targets.
-    stream: Option<StreamKey>,
+    stream: Option<StreamAddress>,
     consumer: Option<String>,
 }
 
@@ -53,6 +53,9 @@ impl Leads {
         if has(Count::StoredTwice) {
             add(Relevance::Harm, &[&kinds::MESSAGE_IDS, &kinds::DUPLICATE_WINDOW, &kinds::RETRIES]);
         }
+        if has(Count::DroppedAsDuplicate) {
+            add(Relevance::Harm, &[&kinds::DUPLICATE_WINDOW]);
+        }
         if has(Count::Unanswered) {
             add(Relevance::Delay, &[&kinds::RETRIES, &kinds::TIMEOUT]);
         }
@@ -73,7 +76,7 @@ impl Leads {
         let target = ConfigTarget::parse(target);
         let stream = target.and_then(|it| {
             let jetstream = world.topology().jetstream_of(world.cluster_id(it.cluster)?);
-            Some(StreamKey { jetstream, name: it.stream.into() })
+            Some(StreamAddress { jetstream, name: it.stream.into() })
         });
         let consumer = target.and_then(|it| it.consumer);
         let is_target = |lead: &Lead| lead.stream == stream && lead.consumer.as_deref() == consumer;
@@ -86,7 +89,7 @@ impl Leads {
         &mut self,
         relevance: Relevance,
         kinds: &[&'static ChangeKind],
-        stream: Option<&StreamKey>,
+        stream: Option<&StreamAddress>,
         consumer: Option<&str>,
     ) {
         for kind in kinds {
@@ -101,7 +104,7 @@ impl Leads {
             return;
         };
         let mut add = |relevance, kinds: &[&'static ChangeKind]| {
-            self.add(relevance, kinds, Some(&stream.key()), None)
+            self.add(relevance, kinds, Some(&stream.address()), None)
         };
         let by_limit = if world.harm_in(&stream.key()).is_empty() {
             Relevance::Delay
@@ -125,7 +128,8 @@ impl Leads {
                 RemovalCause::Dequeued
                 | RemovalCause::Unneeded
                 | RemovalCause::Unwanted
-                | RemovalCause::Abandoned => {
+                | RemovalCause::Abandoned
+                | RemovalCause::Excluded => {
                     add(Relevance::Effect, &[&kinds::RETENTION]);
                 }
                 _ => {}
@@ -142,7 +146,11 @@ impl Leads {
                 add(Relevance::Harm, &[&kinds::MAX_MSG_SIZE]);
             }
         }
-        if results.periods(Downtime::NoLeader).iter().any(|period| period.stream == *stream.name) {
+        if results
+            .periods(Downtime::NoLeader)
+            .iter()
+            .any(|period| period.stream == Some(stream.key()))
+        {
             add(Relevance::Delay, &[&kinds::REPLICAS]);
         }
         if config.num_replicas > 1 {
@@ -159,7 +167,7 @@ impl Leads {
 
     fn add_for_consumer(&mut self, stream: &StreamView<'_>, log: &ConsumerLog, results: &Results) {
         let mut add = |relevance, kinds: &[&'static ChangeKind]| {
-            self.add(relevance, kinds, Some(&stream.key()), Some(&log.name))
+            self.add(relevance, kinds, Some(&stream.address()), Some(&log.key.name))
         };
         let config = &log.config;
         let deliveries = || log.deliveries_from(0).map(|(_, deliveries)| deliveries);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use windtunnel_engine::kernel::{LoggedInput, Meter, ProcId};
-use windtunnel_engine::world::results::{Count, Results, StreamKey, TrackedMessage};
+use windtunnel_engine::world::results::{Count, Results, StreamAddress, TrackedMessage};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_what_if::RecordedRun;
 
@@ -21,7 +21,7 @@ pub(super) struct SettledRun {
     /// The results of that world.
     pub(super) results: Results,
     /// The streams that had no running majority at some time.
-    pub(super) lost_majorities: BTreeSet<StreamKey>,
+    pub(super) lost_majorities: BTreeSet<StreamAddress>,
     /// True if there were still effects when the time for settling was over.
     pub(super) has_reached_limit: bool,
     /// A user's program that was still running.
@@ -33,7 +33,7 @@ impl SettledRun {
     pub(super) async fn new(
         source: &RunSource,
         world: &World,
-        lost_majorities: &BTreeSet<StreamKey>,
+        lost_majorities: &BTreeSet<StreamAddress>,
         meter: &Meter,
     ) -> Self {
         let settled = world.settled(meter).await;

@@ -130,10 +130,8 @@ impl<'a> Promoted<'a> {
 
     /// Returns whether its promotion was a fail back.
     pub fn is_home(&self, world: &World) -> bool {
-        world.is_home_of(
-            (self.stream.cluster, self.stream.name),
-            (self.origin_cluster, &self.source.name),
-        )
+        let origin = world.origin_address(&self.stream.key(), self.source);
+        origin.is_some_and(|origin| world.is_home_of(&self.stream.address(), &origin))
     }
 
     /// Returns whether a source of the promoted stream copies from its former origin.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::{Activity, Client, Task};
 use windtunnel_engine::kernel::{ProcState, Time};
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_lesson::LookOf;
 use windtunnel_model::{
     Anchor, AppPill, Chip, ChipLook, Label, Picture, Point, Rect, TextStyle, Timer, TimerKind,
@@ -247,7 +247,7 @@ fn add_chips(
             card.chips.extend(Some(more).filter(|more| more.rect.right() <= row.right()));
             return;
         }
-        let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
+        let stream = StreamAddress { jetstream, name: Arc::clone(&task.stream) };
         let tone = cx.paint(&stream, Some(task.seq), &task.subject, &[]).tone;
         let message =
             Entity::Message { cluster: place.cluster, stream: stream.name, seq: task.seq };

@@ -82,7 +82,7 @@ pub(super) fn add_finished_tasks(
 ) {
     let world = cx.world();
     let is_done_twice = |task: &FinishedTask| {
-        let harm = world.harm_in(&task.stream);
+        let harm = world.harm_in(&task.consumer.stream);
         harm.has(Count::DoneTwice, task.id.seq) || harm.has(Count::Repeated, task.id.seq)
     };
     // A crash at the end of the work shows only once the task has turned out to be done twice.
@@ -97,11 +97,14 @@ pub(super) fn add_finished_tasks(
         let (tone, look) = if is_done_twice(task) {
             (Tone::Fault, ChipLook::Solid)
         } else {
-            let tracked = world.tracked_as(&task.stream, task.id);
+            let tracked = world.tracked_as(&task.consumer.stream, task.id);
             let subject = tracked
-                .and_then(|it| it.placement(&task.stream, task.id))
+                .and_then(|it| it.placement(&task.consumer.stream, task.id))
                 .map_or("", |it| &it.subject);
-            (cx.paint(&task.stream, Some(task.id.seq), subject, &[]).tone, ChipLook::Pale)
+            (
+                cx.paint(&task.consumer.stream.address(), Some(task.id.seq), subject, &[]).tone,
+                ChipLook::Pale,
+            )
         };
         let at = Point::new(0.0, beside.at.y - 4.0);
         let chip = chip(at, &format!("#{}", task.id.seq), tone, look, CHIP_HEIGHT);

@@ -1,7 +1,7 @@
 //! A publisher that waits for an ack. It still holds its message, and a ring runs down to its timeout.
 
 use windtunnel_engine::client::{Activity, Client};
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_model::{
     AppPill, ChipLook, Label, Point, Rect, TextStyle, Timer, TimerKind, TimerLook, Tone,
 };
@@ -36,7 +36,7 @@ pub(super) fn add(
     let world = cx.world();
     let Some(client) = world.client(place.process) else { return };
     let Some(AwaitedAck { message, wait }) = AwaitedAck::find(world, place.process) else { return };
-    let key = StreamKey { jetstream: world.jetstream_of(place.process), name: stream.clone() };
+    let key = StreamAddress { jetstream: world.jetstream_of(place.process), name: stream.clone() };
     let tints = cx.tints.borrow();
     let topic = tints.topic(world, &key, None, &message.subject, message.text.as_bytes());
     let paint = Paint::new(tints.get(&topic), topic);

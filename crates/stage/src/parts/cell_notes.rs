@@ -28,7 +28,7 @@ pub(super) fn deliveries(cx: StageContext<'_>, owner: &StreamView<'_>) -> BTreeM
     for consumer in
         cx.consumers.iter().filter(|it| (it.jetstream, it.stream) == (owner.jetstream, owner.name))
     {
-        let log = cx.world().consumer_log(owner.key(), consumer.name);
+        let log = cx.world().consumer_log(&consumer.key());
         for (seq, times) in consumer.best().iter().flat_map(|best| best.consumer.redelivered()) {
             // The consumer reports at most its `max_deliver`, which may have been lowered since.
             let logged = log.and_then(|log| log.deliveries_from(seq).next());

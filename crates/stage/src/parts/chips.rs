@@ -7,7 +7,7 @@ use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::{LAST_SUBJECT_SEQUENCE, Message};
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_model::caption_builder::inbox_owner;
 use windtunnel_model::{Chip, ChipLook, Face, Point, Rect, Stage, StreamRow, Tone};
 use windtunnel_query::Entity;
@@ -49,8 +49,10 @@ pub(super) fn message_chip(
     is_brief: bool,
 ) -> Option<Chip> {
     let Entity::Stream { cluster, name } = &stream_row.entity else { return None };
-    let stream =
-        StreamKey { jetstream: world.topology().jetstream_of(*cluster), name: Arc::clone(name) };
+    let stream = StreamAddress {
+        jetstream: world.topology().jetstream_of(*cluster),
+        name: Arc::clone(name),
+    };
     let delivered = Delivery::from_message(message).map(|delivery| delivery.stream_seq);
     // The reply to a direct get goes to an inbox, and names its message in headers.
     let of_get =
@@ -143,7 +145,7 @@ pub(super) fn bounced_chip(world: &World, stage: &Stage, ack: &PubAck, at: Point
     let stream = world.stream(*cluster, name)?;
     let stored = stream.best()?.stream.store().get(ack.seq);
     let subject = stored.map_or("", |it| &it.subject);
-    let topic = stage.tints.topic(world, &stream.key(), Some(ack.seq), subject, &[]);
+    let topic = stage.tints.topic(world, &stream.address(), Some(ack.seq), subject, &[]);
     let side = row.token_side.map_or(MAX_TOKEN_SIDE, |side| side.min(MAX_TOKEN_SIDE));
     Some(token_row::chip(at, side, Some(ack.seq), &Paint::new(Tone::Ack, topic), ChipLook::Solid))
 }

@@ -153,7 +153,9 @@ fn vacant_lane(
     place: &LanePlace,
     app_count: usize,
 ) -> Vec<Label> {
-    let log = cx.world().consumer_log(stream.key(), &place.name);
+    let world = cx.world();
+    let log =
+        world.latest_consumer(&stream.key(), &place.name).and_then(|it| world.consumer_log(it));
     let texts = if log.is_some_and(|log| log.deletion.is_some()) {
         vec!["deleted".to_owned()]
     } else if app_count > 0 {

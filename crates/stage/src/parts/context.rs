@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::results::{Divergence, LostMessage, StreamKey};
+use windtunnel_engine::world::results::{Divergence, LostMessage, StreamAddress, StreamKey};
 use windtunnel_engine::world::{
     ClusterId, ConsumerView, Fault, Input, Statuses, StreamView, World,
 };
@@ -212,7 +212,7 @@ impl<'a> StageContext<'a> {
     /// Returns the colour and the icon of a message. One that is not stored yet has no `seq`.
     pub(super) fn paint(
         &self,
-        stream: &StreamKey,
+        stream: &StreamAddress,
         seq: Option<u64>,
         subject: &str,
         payload: &[u8],

@@ -95,6 +95,10 @@ pub(super) fn lost_streams(
     placer: &mut LabelPlacer,
 ) -> Vec<Pill> {
     let plate = |(key, lost): &(&StreamKey, Vec<LostMessage>)| {
+        // A later stream of the same name has the place.
+        if cx.streams.iter().any(|stream| key.is_at(&stream.address())) {
+            return None;
+        }
         let (cluster, slot) = slots.find_stream(cx.world().topology(), key)?;
         let rect = cx.layout.cluster(cluster)?.stream_rows.get(slot)?.rect;
         placer.take(rect);

@@ -72,7 +72,7 @@ impl<'a> LaneState<'a> {
             store: stream.best()?.stream.store(),
             view,
             consumer: view.best()?.consumer,
-            log: world.consumer_log(stream.key(), view.name),
+            log: world.consumer_log(&view.key()),
         })
     }
 
@@ -126,17 +126,16 @@ impl<'a> LaneState<'a> {
             }
         };
         let status = self.statuses.status(message, StreamReader::Consumer(self.view));
-        let (stream, name) = (&self.stream, self.view.name);
+        let (stream, consumer) = (&self.stream, &self.view.key());
         let with_harm = |count| {
             let is_marked = self.world.harm_in(stream).has(count, seq);
             if is_marked { self.world.tracked_as(stream, message.id) } else { None }
         };
         let is_done_twice =
-            || with_harm(Count::DoneTwice).is_some_and(|it| it.times_done(stream, name) > 1);
+            || with_harm(Count::DoneTwice).is_some_and(|it| it.times_done(consumer) > 1);
         let is_repeated =
-            || with_harm(Count::Repeated).is_some_and(|it| it.is_repeated_by(stream, name));
-        let is_skipped =
-            || with_harm(Count::Skipped).is_some_and(|it| it.is_skipped_by(stream, name));
+            || with_harm(Count::Repeated).is_some_and(|it| it.is_repeated_by(consumer));
+        let is_skipped = || with_harm(Count::Skipped).is_some_and(|it| it.is_skipped_by(consumer));
         let was_delivered = || self.log.is_some_and(|log| log.deliveries(message.id).is_some());
         let state = match status {
             MessageStatus::FilteredOut => MarkState::FilteredOut,
@@ -147,7 +146,7 @@ impl<'a> LaneState<'a> {
             _ if is_done_twice() => MarkState::DoneTwice,
             _ if is_repeated() => MarkState::Repeated,
             MessageStatus::GivenUp | MessageStatus::Done
-                if is_done_late(self.world, &self.stream, self.view, message) =>
+                if is_done_late(self.world, self.view, message) =>
             {
                 MarkState::Done
             }

@@ -356,7 +356,7 @@ impl<'a> SlotAssigner<'a> {
             }
             for origin in sourced {
                 let name = format!("{} in {}", origin.name, self.names.cluster(origin.cluster));
-                let origin = TintedSource { stream: origin.key(), name: name.into() };
+                let origin = TintedSource { stream: origin.address(), name: name.into() };
                 if !origins.contains(&origin) {
                     origins.push(origin);
                 }

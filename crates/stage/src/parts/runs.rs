@@ -130,7 +130,7 @@ fn tone(cx: StageContext<'_>, sequences: &Sequences<'_>, seqs: &RangeInclusive<u
     let is_uniform = store.num_subjects() == 1 && sequences.stream.config().sources.len() < 2;
     match store.iter_back_from(*seqs.end()).next() {
         Some(it) if is_uniform => {
-            cx.paint(&sequences.owner.key(), Some(it.seq), &it.subject, &it.payload).tone
+            cx.paint(&sequences.owner.address(), Some(it.seq), &it.subject, &it.payload).tone
         }
         _ => Tone::Control,
     }

@@ -153,12 +153,7 @@ impl Sequences<'_> {
         let world = self.cx.world();
         let stream = self.owner.key();
         let (id, tracked) = world.tracked_at(&stream, seq, Time::MAX)?;
-        let removed = tracked.placement(&stream, id)?.removal.as_deref()?;
-        // An earlier stream of the same name may have used this sequence.
-        if removed.moment.at < world.stream_log(&stream)?.created {
-            return None;
-        }
-        Some(removed.cause)
+        Some(tracked.placement(&stream, id)?.removal.as_ref()?.cause)
     }
 
     /// Returns the words for a log entry, which gets its sequence only when it is stored.

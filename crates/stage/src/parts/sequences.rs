@@ -315,7 +315,7 @@ impl<'a> Sequences<'a> {
 
     /// Returns the icon of the message that is stored under a sequence, or is in a log there.
     pub(super) fn motif_at(&self, seq: u64) -> Option<Motif> {
-        let key = self.owner.key();
+        let key = self.owner.address();
         match self.at(seq) {
             SequenceContent::Stored(it) => {
                 self.cx.paint(&key, Some(seq), &it.subject, &it.payload).motif
@@ -342,8 +342,8 @@ impl<'a> Sequences<'a> {
         self.contents.is_some()
     }
 
-    /// Returns whether it is a mirror that will never get a sequence. That harm counts in the origin, and
-    /// may concern only another copy.
+    /// Returns whether it is a mirror that will never get a sequence. The message is marked in the origin,
+    /// and that mark may concern only another copy.
     fn has_missed(&self, seq: u64) -> bool {
         let world = self.cx.world();
         let Some(origin) = &self.origin_key else { return false };
@@ -355,8 +355,7 @@ impl<'a> Sequences<'a> {
         }
         let Some((_, message)) = world.tracked_at(origin, seq, Time::MAX) else { return false };
         let own = self.owner.key();
-        let created = world.stream_log(&own).map(|log| log.created);
-        message.missed.iter().any(|it| it.copy == own && Some(it.copy_created) == created)
+        message.missed.iter().any(|it| it.copy == own)
     }
 
     /// Returns the worst harm at a sequence.

@@ -36,7 +36,7 @@ pub(super) fn cell(
     cell.harm = sequences.harm_at(seq);
     match content {
         SequenceContent::Stored(it) => {
-            let paint = cx.paint(&sequences.owner.key(), Some(seq), &it.subject, &it.payload);
+            let paint = cx.paint(&sequences.owner.address(), Some(seq), &it.subject, &it.payload);
             cell.tone = paint.tone;
             cell.topic = Some(paint.topic);
             add_message(it, &mut cell);
@@ -48,7 +48,7 @@ pub(super) fn cell(
             // A mirror's message has the colour that it has in the origin.
             let mirror = cx.feeds_into(sequences.owner).find(|feed| feed.is_mirror());
             let origin = mirror.and_then(|feed| cx.streams.iter().find(|it| feed.has_origin(it)));
-            let key = origin.unwrap_or(sequences.owner).key();
+            let key = origin.unwrap_or(sequences.owner).address();
             cell.tone = cx.paint(&key, origin.map(|_| seq), &it.subject, &it.payload).tone;
         }
         _ => {}

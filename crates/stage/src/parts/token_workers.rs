@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::Task;
 use windtunnel_engine::kernel::{ProcId, ProcState};
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_model::{
     AppPill, ChipLook, Column, Point, Rect, StreamRow, TextStyle, TimerLook, Tone,
 };
@@ -138,7 +138,7 @@ pub(super) fn add_tasks(
     let left = right + TOKEN_GAP - shown.map_or(0.0, width);
     let jetstream = cx.world().jetstream_of(place.process);
     for (n, task) in tasks.iter().take(shown.unwrap_or(0)).enumerate() {
-        let stream = StreamKey { jetstream, name: Arc::clone(&task.stream) };
+        let stream = StreamAddress { jetstream, name: Arc::clone(&task.stream) };
         let paint = cx.paint(&stream, Some(task.seq), &task.subject, &[]);
         let look = match n {
             // A crashed worker no longer has its tasks.

@@ -14,14 +14,12 @@ use windtunnel_engine::world::World;
 pub fn nothing_is_lost(world: &World) -> Result<(), Violation> {
     let streams = world.streams();
     for acked in world.acked_messages().into_iter().filter(|acked| !acked.is_removed) {
-        let acked_streams = streams
-            .iter()
-            .filter(|view| view.jetstream == acked.jetstream && *view.name == acked.stream);
+        let acked_streams = streams.iter().filter(|view| view.key() == acked.stream);
         if let Some(replica) = acked_streams
             .flat_map(|view| &view.replicas)
             .find(|replica| !acked.is_in(replica.stream))
         {
-            let stream = Arc::clone(&acked.stream);
+            let stream = Arc::clone(&acked.stream.name);
             let seq = acked.seq;
             let server = replica.server;
             return Err(Violation::Lost { stream, seq, text: acked.text, server });

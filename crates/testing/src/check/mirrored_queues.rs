@@ -20,7 +20,7 @@ pub fn mirrored_before_removal(world: &World) -> Result<(), Violation> {
         let is_removed = store.last_seq() >= acked.seq && store.get(acked.seq).is_none();
         let is_mirrored = mirror.replicas.iter().any(|copy| acked.is_in(copy.stream));
         (is_removed && !is_mirrored).then(|| Violation::TaskLost {
-            stream: Arc::clone(&acked.stream),
+            stream: Arc::clone(&acked.stream.name),
             seq: acked.seq,
             server: origin.server,
         })
@@ -42,7 +42,7 @@ pub fn all_is_mirrored(world: &World) -> Result<(), Violation> {
             return Some(Violation::MirrorDiffers { stream, server, seq });
         }
         let is_left = origin.stream.store().get(seq).is_some();
-        let stream = Arc::clone(&acked.stream);
+        let stream = Arc::clone(&acked.stream.name);
         let server = origin.server;
         is_left.then_some(Violation::TaskLeft { stream, seq, server })
     })
@@ -82,9 +82,7 @@ fn check_each(
             view.config().is_some_and(|config| config.retention == Retention::Interest);
         let first = mirror.best().map_or(0, |copy| copy.stream.store().first_seq());
         let first = if has_interest_retention { first.max(1) } else { 0 };
-        let is_in_origin = |acked: &&AckedMessage| {
-            acked.jetstream == view.jetstream && acked.stream == *view.name && acked.seq >= first
-        };
+        let is_in_origin = |acked: &&AckedMessage| acked.stream == view.key() && acked.seq >= first;
         for acked in acknowledged.iter().filter(is_in_origin) {
             if has_interest_retention
                 && first > mirror.best().map_or(0, |copy| copy.stream.store().last_seq())

@@ -76,7 +76,7 @@ impl Tasks {
             let store = replica.stream.store();
             let lost = store.last_seq() >= task.seq && store.get(task.seq).is_none();
             (lost && !self.may_be_removed(task, replica)).then(|| Violation::TaskLost {
-                stream: Arc::clone(&task.stream),
+                stream: Arc::clone(&task.stream.name),
                 seq: task.seq,
                 server: replica.server,
             })
@@ -93,7 +93,7 @@ impl Tasks {
             let left = replica.stream.store().get(task.seq).is_some()
                 || !self.may_be_removed(task, replica);
             left.then(|| Violation::TaskLeft {
-                stream: Arc::clone(&task.stream),
+                stream: Arc::clone(&task.stream.name),
                 seq: task.seq,
                 server: replica.server,
             })
@@ -108,7 +108,7 @@ impl Tasks {
     fn is_displaced(&self, task: &AckedMessage, replica: &Replica<'_>) -> bool {
         let config = replica.stream.config();
         let Ok(max_msgs @ 1..) = usize::try_from(config.max_msgs) else { return false };
-        let queue = self.queues.get(&(task.jetstream, Arc::clone(&task.stream)));
+        let queue = self.queues.get(&(task.stream.jetstream, Arc::clone(&task.stream.name)));
         let behind = queue.and_then(|queue| queue.behind_at_removal.get(&task.seq));
         config.discard == Discard::Old && behind.is_some_and(|behind| *behind >= max_msgs)
     }
@@ -118,7 +118,7 @@ impl Tasks {
     }
 
     fn is_answered(&self, task: &AckedMessage) -> bool {
-        self.answered.contains(&(task.jetstream, Arc::clone(&task.stream), task.seq))
+        self.answered.contains(&(task.stream.jetstream, Arc::clone(&task.stream.name), task.seq))
     }
 
     fn read_sent(&mut self, jetstream: JetStreamId, message: &Message) {
@@ -160,8 +160,7 @@ fn check_each(
         {
             continue;
         }
-        let is_in_queue =
-            |task: &&AckedMessage| task.jetstream == view.jetstream && task.stream == *view.name;
+        let is_in_queue = |task: &&AckedMessage| task.stream == view.key();
         for task in acknowledged.iter().filter(is_in_queue) {
             for replica in &view.replicas {
                 if let Some(violation) = check(task, replica) {
@@ -197,6 +196,9 @@ fn finished_task(message: &Message) -> Option<(Arc<str>, u64)> {
 mod tests {
     use windtunnel_engine::world::ClusterId;
 
+    use windtunnel_engine::kernel::Time;
+    use windtunnel_engine::world::results::StreamKey;
+
     use super::*;
 
     fn parse(subject: &str, payload: &'static str) -> Option<(Arc<str>, u64)> {
@@ -223,10 +225,11 @@ mod tests {
         let second = JetStreamId::from_first_cluster(ClusterId(1));
         tasks.read_sent(second, &Message::new("$JS.ACK.S.c.1.7.5.17.0".to_owned(), ""));
         let task = |jetstream, seq| AckedMessage {
-            jetstream,
-            stream: "S".into(),
+            stream: StreamKey { jetstream, name: "S".into(), created: Time::ZERO },
             seq,
-            ..AckedMessage::default()
+            text: String::new(),
+            is_removed: false,
+            payload: 0,
         };
         assert!(tasks.is_answered(&task(second, 7)));
         assert!(!tasks.is_answered(&task(JetStreamId::FIRST, 7)));

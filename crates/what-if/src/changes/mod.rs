@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 
 use super::run::RecordedRun;
 use kind::{Scope, Visitor};
@@ -252,14 +252,14 @@ impl ChangeKind {
 
 impl Change {
     /// Returns the stream whose configuration it changes, in the world of a run.
-    pub fn stream(&self, world: &World) -> Option<StreamKey> {
+    pub fn stream(&self, world: &World) -> Option<StreamAddress> {
         self.row()?.api_name()?;
         let ConfigTarget { cluster, stream, consumer: None } = ConfigTarget::parse(&self.target)?
         else {
             return None;
         };
         let jetstream = world.topology().jetstream_of(world.cluster_id(cluster)?);
-        Some(StreamKey { jetstream, name: stream.into() })
+        Some(StreamAddress { jetstream, name: stream.into() })
     }
 
     /// Returns whether it can change the servers on which its stream is placed.

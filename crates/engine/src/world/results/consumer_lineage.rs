@@ -12,21 +12,19 @@ use std::sync::Arc;
 
 use crate::jetstream::consumer::Consumer;
 use crate::jetstream::store::StoredId;
-use crate::kernel::{ProcId, ProcState, Time};
+use crate::kernel::{ProcId, ProcState};
 use crate::world::World;
 
-use super::HistoryPoint;
 use super::failovers::{Failovers, replica};
-use super::messages::{ConsumerKey, Messages, StreamKey};
+use super::messages::Messages;
 use super::placements::Placements;
 use super::work::{Membership, Skip};
+use super::{ConsumerKey, HistoryPoint, StreamKey};
 
 /// A consumer that has had a worker.
 #[derive(Debug, Clone, Copy)]
 struct Member {
     membership: Membership,
-    /// Its creation time, which tells it from a later one of the same name.
-    created: Time,
     /// The sequence at which its lineage began.
     start: u64,
 }
@@ -34,7 +32,9 @@ struct Member {
 /// A worker's use of a consumer.
 pub(super) struct Work {
     pub(super) worker: ProcId,
-    pub(super) consumer: ConsumerKey,
+    /// The names by which the worker asks for the consumer, within its own JetStream.
+    pub(super) stream: Arc<str>,
+    pub(super) consumer: Arc<str>,
     /// The sequence that it works on; `None` if it only asks for messages.
     pub(super) seq: Option<u64>,
 }
@@ -49,14 +49,19 @@ pub(super) struct ConsumerLineages {
     next: u32,
 }
 
-/// Returns the latest state of a consumer on a running server.
-fn running_consumer<'a>(world: &'a World, key: &ConsumerKey) -> Option<&'a Consumer> {
-    let up = world.servers().filter(|(id, state, _)| {
-        *state == ProcState::Up && world.jetstream_of(*id) == key.stream.jetstream
-    });
-    let hosted =
-        up.filter_map(|(.., server)| server.stream(&key.stream.name)?.consumers.get(&key.name));
-    hosted.max_by_key(|it| (it.consumer.created(), it.leading)).map(|it| &it.consumer)
+/// Returns the consumer that a worker uses, with its latest state on a running server.
+fn running_consumer<'a>(world: &'a World, work: &Work) -> Option<(ConsumerKey, &'a Consumer)> {
+    let jetstream = world.jetstream_of(work.worker);
+    let up = world
+        .servers()
+        .filter(|(id, state, _)| *state == ProcState::Up && world.jetstream_of(*id) == jetstream);
+    let streams = up.filter_map(|(.., server)| server.stream(&work.stream));
+    let (stream, hosted) = streams
+        .filter_map(|it| Some((&it.stream, it.consumers.get(&work.consumer)?)))
+        .max_by_key(|(_, it)| (it.consumer.created(), it.leading))?;
+    let stream = StreamKey { jetstream, name: Arc::clone(&work.stream), created: stream.created() };
+    let name = Arc::clone(&work.consumer);
+    Some((ConsumerKey { stream, name, created: hosted.consumer.created() }, &hosted.consumer))
 }
 
 /// Returns whether a stream is or was a mirror of another.
@@ -68,7 +73,9 @@ fn is_or_was_mirror(
 ) -> bool {
     let mirror = replica(world, stream).and_then(|stream| stream.config().mirror.as_ref());
     failovers.origins_of(stream).any(|former| former == origin)
-        || mirror.and_then(|it| world.origin_key(stream, it)).as_ref() == Some(origin)
+        || mirror
+            .and_then(|it| world.origin_address(stream, it))
+            .is_some_and(|it| origin.is_at(&it))
 }
 
 impl ConsumerLineages {
@@ -86,14 +93,13 @@ impl ConsumerLineages {
         failovers: &Failovers,
         work: Work,
     ) {
-        let Work { worker, consumer: key, seq } = work;
-        let Some(consumer) = running_consumer(world, &key) else { return };
-        let created = consumer.created();
+        let Work { worker, seq, .. } = work;
+        let Some((key, consumer)) = running_consumer(world, &work) else { return };
         let last = self.last.get(&worker);
-        if last.is_some_and(|(last, member)| *last == key && member.created == created) {
+        if last.is_some_and(|(last, _)| *last == key) {
             return;
         }
-        let ConsumerKey { stream, name } = &key;
+        let ConsumerKey { stream, name, .. } = &key;
         let is_related = |ConsumerKey { stream: other, .. }: &ConsumerKey, member: &Member| {
             if other == stream {
                 // In the same stream, only the replacement of a consumer that took over stays in its lineage.
@@ -102,13 +108,14 @@ impl ConsumerLineages {
             is_or_was_mirror(world, failovers, stream, other)
                 || is_or_was_mirror(world, failovers, other, stream)
         };
-        let known = self.members.get(&key).filter(|member| member.created == created).copied();
+        let known = self.members.get(&key).copied();
         let namesake = || {
             if known.is_some() {
                 return None;
             }
             failovers.origins_of(stream).find_map(|origin| {
-                self.members.get(&ConsumerKey { stream: origin.clone(), name: Arc::clone(name) })
+                let mut members = self.members.iter();
+                Some(members.rfind(|(it, _)| it.stream == *origin && it.name == *name)?.1)
             })
         };
         let predecessor = last.filter(|(last, member)| is_related(last, member));
@@ -118,7 +125,7 @@ impl ConsumerLineages {
         let mut member = known.unwrap_or_else(|| {
             self.next += 1;
             let membership = Membership { lineage: self.next, consumer: self.next };
-            Member { membership, created, start: next_seq }
+            Member { membership, start: next_seq }
         });
         if let Some(predecessor) =
             predecessor.filter(|it| it.membership.lineage != member.membership.lineage)
@@ -144,7 +151,9 @@ impl ConsumerLineages {
                 }
             }
         }
-        Arc::make_mut(&mut self.members).insert(key.clone(), member);
+        let members = Arc::make_mut(&mut self.members);
+        members.retain(|earlier, _| !earlier.shares_address(&key));
+        members.insert(key.clone(), member);
         Arc::make_mut(&mut self.last).insert(worker, (key, member));
     }
 }

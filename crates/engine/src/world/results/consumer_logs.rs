@@ -14,8 +14,9 @@ use crate::server::{self, ConsumerNote, Frame, Redelivery};
 use crate::world::{Event, EventKind, World};
 
 use super::deliveries::{Acknowledgement, Deliveries, RedeliveryReason};
-use super::messages::{ConsumerKey, HistoryPoint, Removed, StreamKey};
+use super::messages::{HistoryPoint, Removed};
 use super::request::{MAX_CAUSES, last_note};
+use super::{ConsumerKey, StreamKey};
 
 /// The minimum number of a consumer's latest deliveries whose details are kept.
 pub const DETAILED_MESSAGES: usize = 1_000;
@@ -29,10 +30,8 @@ const MAX_SEARCHED_DELIVERIES: usize = 100;
 /// The history of a consumer, which outlives it for a while.
 #[derive(Debug, Clone)]
 pub struct ConsumerLog {
-    /// Its name.
-    pub name: Arc<str>,
-    /// The time of its creation.
-    pub created: Time,
+    /// The consumer.
+    pub key: ConsumerKey,
     /// The time since which it has had its configuration.
     pub configured: Time,
     /// Its latest configuration.
@@ -62,7 +61,8 @@ struct EarlierFilters {
     next_seq: u64,
 }
 
-/// The logs of all consumers, except those of mirrors and sources.
+/// The logs of all consumers, except those of mirrors and sources. A consumer that was replaced is the
+/// `predecessor` of its successor.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ConsumerLogs(Arc<BTreeMap<ConsumerKey, Arc<ConsumerLog>>>);
 
@@ -154,9 +154,6 @@ impl ConsumerLog {
     ) {
         let new = Deliveries::after(self.deliveries(id), id.at, count, again, event);
         self.deliveries.insert(id.seq, new);
-        // A delivery shows that the consumer exists. A recorded deletion came from a server that replayed its
-        // Raft log, and concerned an earlier consumer of this name.
-        self.deletion = None;
         self.refused_pull = None;
         if self.deliveries.len() >= 2 * DETAILED_MESSAGES {
             let first = self.deliveries.iter().nth(DETAILED_MESSAGES).map_or(0, |(seq, _)| *seq);
@@ -190,13 +187,50 @@ impl ConsumerLogs {
         &'a self,
         stream: &StreamKey,
     ) -> impl Iterator<Item = &'a ConsumerLog> + use<'a> {
-        let first = ConsumerKey { stream: stream.clone(), name: "".into() };
+        let first = ConsumerKey { stream: stream.clone(), name: "".into(), created: Time::ZERO };
         let logs = self.0.range(first.clone()..);
         logs.take_while(move |(key, _)| key.stream == first.stream).map(|(_, log)| &**log)
     }
 
+    /// Returns the log of the last consumer that has had a name on a stream.
+    pub(super) fn latest(&self, stream: &StreamKey, name: &Arc<str>) -> Option<&ConsumerLog> {
+        let last =
+            ConsumerKey { stream: stream.clone(), name: Arc::clone(name), created: Time::MAX };
+        let (key, log) = self.0.range(..=&last).next_back()?;
+        key.shares_address(&last).then_some(log)
+    }
+
     pub(super) fn get(&self, key: &ConsumerKey) -> Option<&ConsumerLog> {
-        self.0.get(key).map(Arc::as_ref)
+        let latest = self.latest(&key.stream, &key.name)?;
+        [Some(latest), latest.predecessor.as_deref()]
+            .into_iter()
+            .flatten()
+            .find(|it| it.key == *key)
+    }
+
+    /// Returns the consumer with a name that has last delivered a message. A delivery has only the name, and a
+    /// client may answer after the consumer was replaced.
+    pub(super) fn deliverer(
+        &self,
+        stream: &StreamKey,
+        name: &Arc<str>,
+        id: StoredId,
+    ) -> ConsumerKey {
+        let Some(latest) = self.latest(stream, name) else {
+            return ConsumerKey {
+                stream: stream.clone(),
+                name: Arc::clone(name),
+                created: Time::ZERO,
+            };
+        };
+        match latest.predecessor.as_deref() {
+            Some(earlier)
+                if latest.deliveries(id).is_none() && earlier.deliveries(id).is_some() =>
+            {
+                earlier.key.clone()
+            }
+            _ => latest.key.clone(),
+        }
     }
 
     fn get_mut(&mut self, key: &ConsumerKey) -> Option<&mut ConsumerLog> {
@@ -278,13 +312,9 @@ impl ConsumerLogs {
         if config.direct || config.sourcing {
             return;
         }
-        if let Some(log) = self.get_mut(key).filter(|log| log.created >= consumer.created()) {
+        if let Some(log) = self.get_mut(key) {
             // The server may be a follower, or replay an old update.
-            let view =
-                world.consumer(key.stream.jetstream.first_cluster(), &key.stream.name, &key.name);
-            if let Some(best) = view.as_ref().and_then(|it| it.best())
-                && best.consumer.created() == log.created
-            {
+            if let Some(best) = world.consumer_by_key(key).as_ref().and_then(|it| it.best()) {
                 if log.config != *best.consumer.config() {
                     log.configured = world.now();
                 }
@@ -292,11 +322,18 @@ impl ConsumerLogs {
             }
             return;
         }
+        let latest = self.latest(&key.stream, &key.name);
+        // A server that replays its log creates earlier consumers once more.
+        if latest.is_some_and(|it| it.key.created > key.created) {
+            return;
+        }
         let predecessor =
-            self.get(key).map(|old| Arc::new(ConsumerLog { predecessor: None, ..old.clone() }));
+            latest.map(|old| Arc::new(ConsumerLog { predecessor: None, ..old.clone() }));
+        if let Some(old) = &predecessor {
+            Arc::make_mut(&mut self.0).remove(&old.key);
+        }
         let log = ConsumerLog {
-            name: Arc::clone(&key.name),
-            created: consumer.created(),
+            key: key.clone(),
             configured: world.now(),
             config,
             earlier_filters: Vec::new(),
@@ -331,8 +368,12 @@ impl ConsumerLogs {
         let receiver = log.deliveries.get(&seq).and_then(|it| it.receiver);
         let is_foreign = by != receiver
             && by.is_some_and(|app| {
-                let stream = StreamKey { jetstream: world.jetstream_of(app), ..key.stream.clone() };
-                stream != key.stream && self.get(&ConsumerKey { stream, ..key.clone() }).is_some()
+                let jetstream = world.jetstream_of(app);
+                jetstream != key.stream.jetstream
+                    && self.0.keys().any(|it| {
+                        (it.stream.jetstream, &it.stream.name, &it.name)
+                            == (jetstream, &key.stream.name, &key.name)
+                    })
             });
         let meant_for = if is_foreign { by.and_then(|app| world.cluster_of(app)) } else { None };
         let ack = Acknowledgement { by, is_term, for_later: None, meant_for };
@@ -348,8 +389,14 @@ impl ConsumerLogs {
         else {
             return;
         };
-        let stream = world.stream_key(event.place, Arc::clone(stream));
-        let log = self.get_mut(&ConsumerKey { stream, name: Arc::clone(consumer) });
+        let Some(hosted) = world.server(event.place).and_then(|it| it.stream(stream)) else {
+            return;
+        };
+        let jetstream = world.jetstream_of(event.place);
+        let stream =
+            StreamKey { jetstream, name: Arc::clone(stream), created: hosted.stream.created() };
+        let key = self.latest(&stream, consumer).map(|log| log.key.clone());
+        let log = key.and_then(|key| self.get_mut(&key));
         let Some((log, seq)) = log.zip(what.seq()) else { return };
         let previous = log.deliveries.iter_back_from(&seq.saturating_sub(1)).next();
         let is_busy =

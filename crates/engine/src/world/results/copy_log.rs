@@ -14,16 +14,16 @@ use crate::server::HostedStream;
 use crate::world::World;
 
 use super::message_locations::is_on_a_replica;
-use super::messages::{Messages, StreamKey};
+use super::messages::Messages;
 use super::placements::Placements;
-use super::{HistoryPoint, Placement};
+use super::{HistoryPoint, Placement, StreamAddress, StreamKey};
 
 /// The history of a mirror or source.
 #[derive(Debug, Clone, Default)]
 pub struct CopyLog {
     pub(super) source: StreamSource,
-    /// Its origin, if a cluster has the domain.
-    pub(super) origin: Option<StreamKey>,
+    /// The address of its origin, if a cluster has the domain.
+    pub(super) origin: Option<StreamAddress>,
     pub(super) is_mirror: bool,
     /// The moment at which it was configured.
     pub since: HistoryPoint,
@@ -93,7 +93,7 @@ impl CopyLog {
         self.rejected = if goes_on { None } else { Some((seq, error.clone())) };
         if self.is_mirror
             && let Some(origin) = &self.origin
-            && let Some((id, _)) = placements.latest(origin, seq, Time::MAX)
+            && let Some((_, id, _)) = placements.latest_at(origin, seq)
         {
             self.rejections.insert(id, error.clone());
         }
@@ -102,7 +102,7 @@ impl CopyLog {
     /// Looks up the origin of the stream `copy`, unless it is known. Its domain may be added later.
     pub(super) fn find_origin(&mut self, world: &World, copy: &StreamKey) {
         if self.origin.is_none() {
-            self.origin = world.origin_key(copy, &self.source);
+            self.origin = world.origin_address(copy, &self.source);
         }
     }
 
@@ -115,7 +115,7 @@ impl CopyLog {
         placements: &Placements,
     ) {
         let Some(origin) = &self.origin else { return };
-        for (id, message) in placements.after(origin, 0) {
+        for (origin, id, message) in placements.at_address_within(origin, 1..=u64::MAX) {
             if let Some(message) = messages.get(message)
                 && let Some(placement) = message.placement(origin, id)
                 && placement.removal.is_none()
@@ -147,7 +147,7 @@ impl CopyLog {
             return;
         }
         let Some(origin) = &self.origin else { return };
-        let Some((id, message)) = placements.latest(origin, seq, Time::MAX) else { return };
+        let Some((origin, id, message)) = placements.latest_at(origin, seq) else { return };
         let is_earlier_try = |it: &Placement| it.stream == *origin && it.id < id;
         let is_retry =
             messages.get(message).is_some_and(|it| it.placements.iter().any(is_earlier_try));
@@ -164,7 +164,7 @@ impl CopyLog {
         let is_before_start = self.start.is_some_and(|start| seq < start)
             && placement.moment <= self.started
             && !was_removed_by(self.started);
-        self.origin.as_ref() == Some(&placement.stream)
+        self.origin.as_ref().is_some_and(|origin| placement.stream.is_at(origin))
             && !was_removed_by(self.since)
             && self.lost_before.get(&placement.id).is_none()
             && !is_before_start

@@ -24,6 +24,8 @@ pub enum Count {
     Lost,
     /// Acknowledged messages that their stream has lost, and that another stream still has.
     LostButCopied,
+    /// Acknowledged messages that were never stored, because their stream knew their IDs from other messages.
+    DroppedAsDuplicate,
     /// Acknowledged messages that only unreachable servers have.
     Unreachable,
     /// Messages that were removed before a durable consumer got them, in a burst before a waiting reader did,
@@ -66,7 +68,7 @@ struct Row {
 
 impl Count {
     /// All counts, in the order in which they are shown.
-    pub const ALL: [Self; 22] = [
+    pub const ALL: [Self; 23] = [
         Self::Published,
         Self::Acknowledged,
         Self::Rejected,
@@ -76,6 +78,7 @@ impl Count {
         Self::StoredAnyway,
         Self::Lost,
         Self::LostButCopied,
+        Self::DroppedAsDuplicate,
         Self::Unreachable,
         Self::RemovedUnread,
         Self::Undone,
@@ -99,9 +102,10 @@ impl Count {
         Self::NoAckRequested,
     ];
     /// The counts that are marked at their messages, the worst first.
-    pub const HARM: [Self; 11] = [
+    pub const HARM: [Self; 12] = [
         Self::Lost,
         Self::LostButCopied,
+        Self::DroppedAsDuplicate,
         Self::RemovedUnread,
         Self::Undone,
         Self::Missed,
@@ -123,8 +127,8 @@ impl Count {
                 label: "Published",
                 state: "published",
                 meaning: "Messages sent to a stream, bucket or object store, not counting retries. A \
-                    publish is a retry if it reuses a message ID, or if the same app resends an \
-                    identical message after getting no answer or no responders.",
+                    publish is a retry if it repeats a message's ID, subject and payload, or if the same \
+                    app resends an identical message after getting no answer or no responders.",
                 moment: |message| message.client.is_some().then_some(message.published),
             },
             Self::Acknowledged => Row {
@@ -199,6 +203,14 @@ impl Count {
                     a mirror, still has a copy.",
                 moment: |_| None,
             },
+            Self::DroppedAsDuplicate => Row {
+                name: "dropped-as-duplicate",
+                label: "Dropped as a duplicate",
+                state: "dropped as a duplicate",
+                meaning: "The publisher got an ack, but the message is not stored. The stream knew its \
+                    message ID from a message with another subject or payload.",
+                moment: |message| Some(message.dropped()?.moment),
+            },
             Self::Unreachable => Row {
                 name: "only-on-unreachable-servers",
                 label: "Only on unreachable servers",
@@ -231,7 +243,8 @@ impl Count {
                 label: "Missed by a copy",
                 state: "missed by a copy",
                 meaning: "A mirror or source should have copied the message, but never will: no replica, \
-                    link or log can supply it any more, or the copy has continued without it.",
+                    link or log can supply it any more, or the copy has continued without it. A message \
+                    counts once, however many copies miss it, and not if it counts as lost or removed.",
                 moment: |message| Some(message.counted_misses().next()?.moment),
             },
             Self::StoredTwice => Row {
@@ -256,7 +269,7 @@ impl Count {
                     the message twice. They sent two acks, or a built-in worker crashed after processing \
                     it but before sending the ack. Replaying an acknowledged message after you delete \
                     the consumer does not count.",
-                moment: |message| Some(message.second_finish()?.moment),
+                moment: |message| Some(message.second_finish()?.1.moment),
             },
             Self::GivenUp => Row {
                 name: "given-up",

@@ -5,24 +5,20 @@ use std::sync::Arc;
 
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Promotion, Stream};
-use crate::kernel::Time;
 use crate::nats::api::StreamSource;
 use crate::nats::subject::matches;
 use crate::world::{ClusterId, World};
 
-use super::HistoryPoint;
-use super::messages::{LeftBehind, MessageId, Messages, StreamKey};
+use super::messages::{LeftBehind, MessageId, Messages};
 use super::placements::Placements;
+use super::stream_logs::StreamLogs;
+use super::{HistoryPoint, StreamAddress, StreamKey};
 
 /// The promotion of a mirror.
 #[derive(Debug, Clone)]
 struct Failover {
     origin: StreamKey,
     promoted: StreamKey,
-    /// The creation time of the origin, which tells it from a later stream of the same name.
-    origin_created: Option<Time>,
-    /// The creation time of the promoted stream, for the same purpose.
-    promoted_created: Option<Time>,
     /// The last sequence that the mirror copied.
     last_shared_seq: u64,
 }
@@ -38,7 +34,8 @@ pub struct DivergedStream<'a> {
     pub cluster: ClusterId,
     /// Unique within its JetStream.
     pub name: &'a Arc<str>,
-    key: &'a StreamKey,
+    /// Its identity.
+    pub key: &'a StreamKey,
     /// Its best replica.
     pub stream: &'a Stream,
 }
@@ -137,11 +134,18 @@ impl Failovers {
         own.map(|failover| &failover.origin)
     }
 
-    /// Returns whether the first failover between two streams went from `home` to `other`.
-    pub(super) fn began_at(&self, home: &StreamKey, other: &StreamKey) -> bool {
-        let mut directions = self.0.iter().map(|one| (&one.origin, &one.promoted));
-        directions.find(|direction| [(home, other), (other, home)].contains(direction))
-            == Some((home, other))
+    /// Returns whether one of two streams has taken over from the other.
+    pub(super) fn connects(&self, one: &StreamKey, other: &StreamKey) -> bool {
+        self.origins_of(one).any(|it| it == other) || self.origins_of(other).any(|it| it == one)
+    }
+
+    /// Returns whether the first failover between two addresses went from `home` to `other`.
+    pub(super) fn began_at(&self, home: &StreamAddress, other: &StreamAddress) -> bool {
+        let goes = |failover: &Failover, from, to| {
+            failover.origin.is_at(from) && failover.promoted.is_at(to)
+        };
+        let first = self.0.iter().find(|it| goes(it, home, other) || goes(it, other, home));
+        first.is_some_and(|it| goes(it, home, other))
     }
 
     /// Records a promotion, if this replica with a new configuration is the first of its mirror to show one.
@@ -150,6 +154,7 @@ impl Failovers {
         world: &World,
         messages: &mut Messages,
         placements: &Placements,
+        logs: &StreamLogs,
         promoted: StreamKey,
         stream: &Stream,
     ) {
@@ -157,15 +162,11 @@ impl Failovers {
         else {
             return;
         };
-        let promoted_created = Some(stream.created());
-        let is_known = self
-            .0
-            .iter()
-            .any(|one| one.promoted == promoted && one.promoted_created == promoted_created);
-        if is_known {
+        if self.0.iter().any(|one| one.promoted == promoted) {
             return;
         }
-        let Some(origin) = world.origin_key(&promoted, mirror) else { return };
+        let address = world.origin_address(&promoted, mirror);
+        let Some(origin) = address.and_then(|it| logs.latest(&it)).cloned() else { return };
         let last_shared_seq = *last_shared_seq;
         let moment = HistoryPoint::now(world);
         // The record, not the origin, says what is missing: the origin's disks may be lost.
@@ -179,10 +180,7 @@ impl Failovers {
                 leave_behind(messages, message, &origin, &promoted, moment);
             }
         }
-        let origin_created = replica(world, &origin).map(Stream::created);
-        let failover =
-            Failover { origin, promoted, origin_created, promoted_created, last_shared_seq };
-        Arc::make_mut(&mut self.0).push(failover);
+        Arc::make_mut(&mut self.0).push(Failover { origin, promoted, last_shared_seq });
     }
 
     /// Records that a replica has stored a publish. If it belongs to a former origin that was not fenced, a
@@ -192,17 +190,13 @@ impl Failovers {
         world: &World,
         messages: &mut Messages,
         key: &StreamKey,
-        stream: &Stream,
         id: MessageId,
         subject: &str,
     ) {
-        let is_origin =
-            |one: &&Failover| one.origin == *key && one.origin_created == Some(stream.created());
-        for failover in self.0.iter().filter(is_origin) {
+        for failover in self.0.iter().filter(|one| one.origin == *key) {
             let promoted_takes_subject =
                 replica(world, &failover.promoted).is_some_and(|promoted| {
-                    failover.promoted_created == Some(promoted.created())
-                        && promoted.config().subjects.iter().any(|own| matches(own, subject))
+                    promoted.config().subjects.iter().any(|own| matches(own, subject))
                 });
             if promoted_takes_subject {
                 leave_behind(messages, id, key, &failover.promoted, HistoryPoint::now(world));
@@ -216,14 +210,14 @@ impl Failovers {
         world: &'a World,
         placements: &'a Placements,
     ) -> Vec<Divergence<'a>> {
-        let side = |key: &'a StreamKey, created: Option<Time>| {
+        let side = |key: &'a StreamKey| {
             let view = world.stream_by_key(key)?;
-            let stream = Some(view.best()?.stream).filter(|one| Some(one.created()) == created)?;
+            let stream = view.best()?.stream;
             Some(DivergedStream { cluster: view.cluster, name: view.name, key, stream })
         };
         let divergence = |failover: &'a Failover| {
-            let origin = side(&failover.origin, failover.origin_created)?;
-            let promoted = side(&failover.promoted, failover.promoted_created)?;
+            let origin = side(&failover.origin)?;
+            let promoted = side(&failover.promoted)?;
             Some(Divergence {
                 origin,
                 promoted,

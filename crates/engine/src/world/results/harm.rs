@@ -9,13 +9,12 @@ use rangemap::RangeInclusiveSet;
 
 use super::traffic::push_bounded;
 use crate::jetstream::store::StoredId;
-use crate::kernel::{ProcId, Time};
+use crate::kernel::ProcId;
 use crate::nats::api::StreamSource;
 use crate::world::World;
 
 use super::harm_log::{HarmCause, HarmKind, Mark};
-use super::messages::ConsumerKey;
-use super::{Count, MissedCopy, Placement, StreamKey, TrackedMessage};
+use super::{ConsumerKey, Count, MissedCopy, Placement, StreamKey, TrackedMessage};
 
 /// The number of a worker's latest tasks that are kept.
 const MAX_FINISHED_TASKS: usize = 8;
@@ -26,7 +25,7 @@ struct Marked {
     seqs: RangeInclusiveSet<u64>,
     /// The stream's part of the count. A message that is stored twice has two marks, and counts once.
     messages: u64,
-    /// The messages that have a mark in this stream, wherever they count.
+    /// The messages whose harm this stream has suffered, wherever they count.
     affected: u64,
 }
 
@@ -46,16 +45,15 @@ pub(super) struct HarmIndex {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct MissesKey {
     copy: StreamKey,
-    copy_created: Time,
     origin: StreamKey,
 }
 
 /// A message that a built-in worker has finished.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FinishedTask {
-    /// Its stream.
-    pub stream: StreamKey,
-    /// Its sequence and time there.
+    /// The consumer that has delivered it.
+    pub consumer: ConsumerKey,
+    /// Its sequence and time in the stream of that consumer.
     pub id: StoredId,
     /// True if the worker has crashed instead of sending the ack.
     pub has_crashed: bool,
@@ -137,13 +135,16 @@ impl HarmIndex {
             return;
         }
         for mark in before.iter().filter(|mark| !after.contains(mark)) {
-            if let Some(seq) = mark.seq {
-                self.marked(mark).seqs.remove(seq..=seq);
+            if let Some((stream, seq)) = &mark.cell {
+                self.marked(stream, mark.kind.count).seqs.remove(*seq..=*seq);
             }
         }
-        for mark in after.iter().filter(|mark| !before.contains(mark)) {
-            if let Some(seq) = mark.seq {
-                self.marked(mark).seqs.insert(seq..=seq);
+        // Two copies that miss one message share its cell, so a mark that stays is set again.
+        for mark in after {
+            if let Some((stream, seq)) = &mark.cell
+                && (!before.contains(mark) || mark.kind.count == Count::Missed)
+            {
+                self.marked(stream, mark.kind.count).seqs.insert(*seq..=*seq);
             }
         }
         self.add_message(before, -1);
@@ -155,7 +156,7 @@ impl HarmIndex {
     fn add_message(&mut self, marks: &[Mark], change: i64) {
         for of_count in marks.chunk_by(|a, b| a.kind.count == b.kind.count) {
             for (index, mark) in of_count.iter().enumerate() {
-                let marked = self.marked(mark);
+                let marked = self.marked(&mark.kind.stream, mark.kind.count);
                 if index == 0 {
                     marked.messages = marked.messages.saturating_add_signed(change);
                 }
@@ -168,12 +169,8 @@ impl HarmIndex {
 
     /// Adds `change` to the numbers of the copies that have missed a message.
     pub(super) fn add_misses(&mut self, message: &TrackedMessage, change: i64) {
-        for MissedCopy { copy, copy_created, origin, .. } in message.harmful_misses() {
-            let key = MissesKey {
-                copy: copy.clone(),
-                copy_created: *copy_created,
-                origin: origin.clone(),
-            };
+        for MissedCopy { copy, origin, .. } in message.harmful_misses() {
+            let key = MissesKey { copy: copy.clone(), origin: origin.clone() };
             let misses = self.misses.entry(key).or_default();
             *misses = misses.saturating_add_signed(change);
         }
@@ -189,9 +186,8 @@ impl HarmIndex {
         }
     }
 
-    fn marked(&mut self, mark: &Mark) -> &mut Marked {
-        let harm = Arc::make_mut(self.streams.entry(mark.kind.stream.clone()).or_default());
-        harm.0.entry(mark.kind.count).or_default()
+    fn marked(&mut self, stream: &StreamKey, count: Count) -> &mut Marked {
+        Arc::make_mut(self.streams.entry(stream.clone()).or_default()).0.entry(count).or_default()
     }
 }
 
@@ -206,21 +202,27 @@ impl TrackedMessage {
     /// Returns the places at which it was harmed, grouped by count.
     pub(super) fn marks(&self) -> Vec<Mark> {
         let mut marks = Vec::new();
-        let mut add = |count, stream: &StreamKey, seq, cause, consumer: Option<&Arc<str>>| {
-            let kind = HarmKind { count, stream: stream.clone(), cause };
-            marks.push(Mark { kind, seq, consumer: consumer.cloned() });
-        };
+        for missed in self.counted_misses() {
+            let cause = HarmCause::Missed { origin: missed.origin.clone(), why: missed.why };
+            let kind = HarmKind { count: Count::Missed, stream: missed.copy.clone(), cause };
+            let cell = missed.has_sequence.then(|| (missed.origin.clone(), missed.id.seq));
+            marks.push(Mark { kind, cell, consumer: None });
+        }
+        let mut add =
+            |count, stream: &StreamKey, seq: Option<u64>, cause, consumer: Option<&ConsumerKey>| {
+                let kind = HarmKind { count, stream: stream.clone(), cause };
+                let cell = seq.map(|seq| (stream.clone(), seq));
+                marks.push(Mark { kind, cell, consumer: consumer.cloned() });
+            };
+        if let Some(dropped) = self.dropped() {
+            add(Count::DroppedAsDuplicate, &dropped.stream, None, HarmCause::Unspecified, None);
+        }
         let unread = self.unread_placements().map(|it| (Count::RemovedUnread, it));
         let undone = self.undone_placement().map(|it| (Count::Undone, it));
         for (count, Placement { stream, id, removal, .. }) in unread.chain(undone) {
             let Some(removal) = removal else { continue };
             let cause = HarmCause::Removed(removal.cause);
             add(count, stream, Some(id.seq), cause, removal.missed_by.first());
-        }
-        for missed in self.counted_misses() {
-            let cause = HarmCause::Missed { copy: missed.copy.clone(), why: missed.why };
-            let seq = missed.has_sequence.then_some(missed.id.seq);
-            add(Count::Missed, &missed.origin, seq, cause, None);
         }
         if let Some(left) = &self.left_behind
             && self.is_acknowledged()
@@ -233,14 +235,10 @@ impl TrackedMessage {
             add(Count::StoredTwice, stream, Some(id.seq), HarmCause::Unspecified, None);
         }
         let mut add_work = |count, consumer: &ConsumerKey, seq, cause| {
-            add(count, &consumer.stream, Some(seq), cause, Some(&consumer.name));
+            add(count, &consumer.stream, Some(seq), cause, Some(consumer));
         };
-        if let Some(second) = self.second_finish() {
-            let first = self.finishes.iter().find(|it| it.consumer == second.consumer);
-            let is_stored_twice = first.is_some_and(|it| it.seq != second.seq);
-            let cause =
-                if is_stored_twice { HarmCause::StoredTwice } else { HarmCause::DeliveredAgain };
-            add_work(Count::DoneTwice, &second.consumer, second.seq, cause);
+        if let Some((first, second)) = self.second_finish() {
+            add_work(Count::DoneTwice, &second.consumer, second.seq, second.cause_after(first));
         }
         for given_up in self.unfinished_give_ups() {
             add_work(Count::GivenUp, &given_up.consumer, given_up.seq, HarmCause::Unspecified);
@@ -274,18 +272,15 @@ impl World {
         &'a self,
         copy: &'a StreamKey,
     ) -> impl Iterator<Item = (&'a StreamKey, u64)> {
-        let created = self.stream_log(copy).map(|log| log.created);
         let all = self.record.iter().flat_map(|record| &record.messages.harm.misses);
-        all.filter(move |(key, misses)| {
-            key.copy == *copy && Some(key.copy_created) == created && **misses > 0
-        })
-        .map(|(key, misses)| (&key.origin, *misses))
+        all.filter(move |(key, misses)| key.copy == *copy && **misses > 0)
+            .map(|(key, misses)| (&key.origin, *misses))
     }
 
     /// Returns the number of messages that a stream has missed of the origin of a mirror or source.
     pub fn missed_from(&self, copy: &StreamKey, source: &StreamSource) -> u64 {
-        let Some(origin) = self.origin_key(copy, source) else { return 0 };
-        self.misses_of(copy).find(|(it, _)| **it == origin).map_or(0, |(_, misses)| misses)
+        let Some(origin) = self.origin_address(copy, source) else { return 0 };
+        self.misses_of(copy).filter(|(it, _)| it.is_at(&origin)).map(|(_, misses)| misses).sum()
     }
 
     /// Returns the latest tasks that a built-in worker has finished, oldest first.

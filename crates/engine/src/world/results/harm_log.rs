@@ -9,7 +9,8 @@ use crate::kernel::{EventId, Loss, Time};
 use crate::nats::Subject;
 use crate::world::World;
 
-use super::{Count, HistoryPoint, Miss, RemovalCause, StreamKey};
+use super::messages::MessageId;
+use super::{ConsumerKey, Count, HistoryPoint, Miss, RemovalCause, StreamKey, TrackedMessage};
 
 /// The reason for a harm, beyond what its count says.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,15 +26,17 @@ pub enum HarmCause {
     LastCopyGone,
     /// Their stream has removed them.
     Removed(RemovalCause),
-    /// A mirror or source has missed them.
+    /// Their stream is a mirror or has sources, and has missed them.
     Missed {
-        /// The stream that lacks them.
-        copy: StreamKey,
+        /// The stream that has or had them.
+        origin: StreamKey,
         /// The reason.
         why: Miss,
     },
     /// A consumer has delivered them again.
     DeliveredAgain,
+    /// A consumer has replaced one of the same name, and has begun again.
+    NewConsumer,
     /// Their stream has stored them twice.
     StoredTwice,
     /// Nothing more is known.
@@ -68,20 +71,21 @@ impl From<Loss> for Eraser {
 pub struct HarmKind {
     /// One of [`Count::HARM`].
     pub count: Count,
-    /// The stream in which they were harmed.
+    /// The stream that has suffered the harm, itself or in one of its consumers.
     pub stream: StreamKey,
     /// The reason.
     pub cause: HarmCause,
 }
 
-/// A place in a stream at which a message was harmed.
+/// A harm of one message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Mark {
     pub kind: HarmKind,
-    /// `None` if the message has no sequence there any more.
-    pub seq: Option<u64>,
+    /// The stream and sequence at which the message can be marked; `None` if it has no sequence. A missed
+    /// message is marked in the origin, because the copy has no place for it.
+    pub cell: Option<(StreamKey, u64)>,
     /// The consumer that the harm concerns, if there is one.
-    pub consumer: Option<Arc<str>>,
+    pub consumer: Option<ConsumerKey>,
 }
 
 /// The messages that one cause has harmed in one way, in one stream.
@@ -91,12 +95,12 @@ pub struct Harm {
     pub kind: HarmKind,
     /// Their number. It falls if harm is undone.
     pub messages: u64,
-    /// The sequence of the latest one, if it has any.
-    pub seq: Option<u64>,
+    /// The latest one, unless the harm has shrunk since.
+    latest: Option<MessageId>,
     /// The subject of the latest one.
     pub subject: Subject,
     /// The consumer that all of them concern, if there is one.
-    pub consumer: Option<Arc<str>>,
+    pub consumer: Option<ConsumerKey>,
     /// The moment at which the harm last grew.
     pub grew: HistoryPoint,
     /// The first event of that step or input.
@@ -118,7 +122,12 @@ pub(super) struct HarmLog {
 
 impl HarmLog {
     /// Replaces the marks that a message had by those that it has now.
-    pub(super) fn replace(&mut self, before: &[Mark], after: &[Mark], subject: &Subject) {
+    pub(super) fn replace(
+        &mut self,
+        before: &[Mark],
+        after: &[Mark],
+        message: (MessageId, &Subject),
+    ) {
         if before == after {
             return;
         }
@@ -131,18 +140,23 @@ impl HarmLog {
             let is_new = |mark: &&Mark| mark.kind == *kind && !before.contains(mark);
             let Some(mark) = after.iter().rfind(is_new) else { continue };
             let has_recurred = old.contains(kind);
-            self.add(mark, subject, u64::from(!has_recurred)).has_recurred |= has_recurred;
+            self.add(mark, message, u64::from(!has_recurred)).has_recurred |= has_recurred;
         }
     }
 
-    /// Adds messages, of which the latest has this mark and subject.
-    pub(super) fn add(&mut self, mark: &Mark, subject: &Subject, messages: u64) -> &mut Harm {
+    /// Adds messages, of which the latest has this mark, ID and subject.
+    pub(super) fn add(
+        &mut self,
+        mark: &Mark,
+        (id, subject): (MessageId, &Subject),
+        messages: u64,
+    ) -> &mut Harm {
         self.has_changed = true;
         let harms = Arc::make_mut(&mut self.harms);
         let harm = harms.entry(mark.kind.clone()).or_insert_with(|| Harm {
             kind: mark.kind.clone(),
             messages: 0,
-            seq: None,
+            latest: None,
             subject: Arc::clone(subject),
             consumer: mark.consumer.clone(),
             grew: HistoryPoint::default(),
@@ -152,7 +166,7 @@ impl HarmLog {
             has_recurred: false,
         });
         harm.messages = harm.messages.saturating_add(messages);
-        harm.seq = mark.seq;
+        harm.latest = Some(id);
         harm.subject = Arc::clone(subject);
         if harm.consumer != mark.consumer {
             harm.consumer = None;
@@ -165,7 +179,7 @@ impl HarmLog {
         if let Some(harm) = Arc::make_mut(&mut self.harms).get_mut(kind) {
             harm.messages = harm.messages.saturating_sub(messages);
             // The latest message may be among them.
-            harm.seq = None;
+            harm.latest = None;
         }
     }
 
@@ -211,6 +225,11 @@ impl World {
     /// Returns the harm so far, by kind. Costs next to nothing.
     pub fn harms(&self) -> impl Iterator<Item = &Harm> {
         self.record.iter().flat_map(|record| record.messages.harm_log.harms.values())
+    }
+
+    /// Returns the latest message of a harm, if the record still has it.
+    pub fn latest_harmed(&self, harm: &Harm) -> Option<&TrackedMessage> {
+        self.record.as_ref()?.messages.get(harm.latest?)
     }
 
     /// Returns the number of messages with a kind of harm in a stream, of all causes.

@@ -8,16 +8,15 @@ use crate::jetstream::raft::quorum;
 use crate::kernel::{ProcId, Time};
 use crate::world::{Outage, World};
 
-use super::HistoryPoint;
-use super::messages::StreamKey;
 use super::periods::{Longest, Period};
 use super::subjects::Subjects;
+use super::{HistoryPoint, StreamKey};
 
 /// The gaps between the leaders of all streams. The wait for a stream's first leader does not count.
 #[derive(Debug, Clone, Default)]
 pub(super) struct LeaderGaps {
     /// For each running server, the streams that it leads, in order.
-    led: Arc<BTreeMap<ProcId, Vec<Arc<str>>>>,
+    led: Arc<BTreeMap<ProcId, Vec<StreamKey>>>,
     open: BTreeMap<StreamKey, Period>,
     ended: Longest,
 }
@@ -27,15 +26,25 @@ impl LeaderGaps {
     pub(super) fn read_server(&mut self, world: &World, subjects: &Subjects, process: ProcId) {
         let Some(server) = world.server(process) else { return };
         let is_up = world.is_up(process);
-        let led_streams =
-            || server.streams().filter(|(_, it)| is_up && it.leading).map(|(name, _)| name);
         let jetstream = world.jetstream_of(process);
-        let key = |name: &Arc<str>| StreamKey { jetstream, name: Arc::clone(name) };
-        if !led_streams().eq(self.led.get(&process).into_iter().flatten()) {
+        let led_streams = || {
+            let led = server.streams().filter(|(_, it)| is_up && it.leading);
+            led.map(|(name, it)| (name, it.stream.created()))
+        };
+        let key = |(name, created): (&Arc<str>, Time)| StreamKey {
+            jetstream,
+            name: Arc::clone(name),
+            created,
+        };
+        let known = self.led.get(&process).into_iter().flatten();
+        let is_unchanged = led_streams()
+            .map(|(name, at)| (&**name, at))
+            .eq(known.map(|it| (&*it.name, it.created)));
+        if !is_unchanged {
             let previously_led =
-                Arc::make_mut(&mut self.led).insert(process, led_streams().cloned().collect());
-            for name in led_streams().chain(previously_led.iter().flatten()) {
-                self.read_stream(world, subjects, key(name));
+                Arc::make_mut(&mut self.led).insert(process, led_streams().map(key).collect());
+            for stream in led_streams().map(key).chain(previously_led.into_iter().flatten()) {
+                self.read_stream(world, subjects, stream);
             }
         } else if !self.open.is_empty() {
             // A leader can get its majority back before it has stepped down.
@@ -49,33 +58,31 @@ impl LeaderGaps {
 
     /// Checks every leader after a fault, which can take a majority away without an event at the leader.
     pub(super) fn read_fault(&mut self, world: &World, subjects: &Subjects) {
-        for (server, names) in Arc::clone(&self.led).iter() {
-            let jetstream = world.jetstream_of(*server);
-            for name in names {
-                self.read_stream(world, subjects, StreamKey { jetstream, name: Arc::clone(name) });
-            }
+        for stream in Arc::clone(&self.led).values().flatten() {
+            self.read_stream(world, subjects, stream.clone());
         }
     }
 
     /// Begins or ends the gap of a stream that has, or has had, a leader.
     fn read_stream(&mut self, world: &World, subjects: &Subjects, stream: StreamKey) {
-        if self.is_led(world, &stream) && !lacks_majority(world, &stream) {
+        if self.led.values().any(|led| led.contains(&stream)) && !lacks_majority(world, &stream) {
             self.end(&stream, world.now());
         } else if subjects.has(&stream) {
-            let gap = Period::begin(stream.name.clone(), HistoryPoint::now(world));
-            let jetstream = Some(stream.jetstream);
-            self.open.entry(stream).or_insert(Period { jetstream, ..gap });
+            let gap = Period::begin(Some(stream.clone()), HistoryPoint::now(world));
+            self.open.entry(stream).or_insert(gap);
         }
     }
 
-    fn is_led(&self, world: &World, stream: &StreamKey) -> bool {
-        self.led.iter().any(|(server, names)| {
-            names.contains(&stream.name) && world.jetstream_of(*server) == stream.jetstream
-        })
+    /// Ends the gaps of the streams that are deleted or replaced.
+    pub(super) fn end_deleted(&mut self, subjects: &Subjects, now: Time) {
+        let deleted: Vec<_> = self.open.keys().filter(|it| !subjects.has(it)).cloned().collect();
+        for stream in deleted {
+            self.end(&stream, now);
+        }
     }
 
     /// Ends the gap of a stream that has got a leader, or is deleted.
-    pub(super) fn end(&mut self, stream: &StreamKey, now: Time) {
+    fn end(&mut self, stream: &StreamKey, now: Time) {
         if let Some(gap) = self.open.remove(stream).filter(|gap| gap.from.at < now) {
             self.ended.add(Period { to: now, is_over: true, ..gap });
         }

@@ -106,7 +106,9 @@ impl Losses {
         self.at_risk = 0;
         let streams = world.streams();
         for key in &placements.streams().cloned().collect::<Vec<_>>() {
-            let best = streams.iter().find(|it| it.key() == *key).and_then(StreamView::best);
+            let view = streams.iter().find(|it| key.is_at(&it.address()));
+            let view = view.and_then(|it| it.clone().created_at(key.created));
+            let best = view.as_ref().and_then(StreamView::best);
             let last_seq = best.map_or(0, |it| it.stream.store().last_seq());
             self.at_risk += placements.at_risk(key, last_seq).count();
             let lost = LostSearch { world, messages, placements }.in_stream(key, last_seq);
@@ -165,7 +167,11 @@ fn record(messages: &mut Messages, stream: &StreamKey, lost: &[LostMessage], cau
         for (cause, number) in parts {
             if number > 0 {
                 let kind = HarmKind { count, stream: stream.clone(), cause: cause.clone() };
-                messages.harm_log.add(&Mark { kind, seq: None, consumer: None }, &subject, number);
+                messages.harm_log.add(
+                    &Mark { kind, cell: None, consumer: None },
+                    (last.id, &subject),
+                    number,
+                );
             }
         }
     }

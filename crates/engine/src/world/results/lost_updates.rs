@@ -11,8 +11,8 @@ use crate::nats::api::MsgGetRequest;
 use crate::nats::api::response::MsgGetResponse;
 use crate::nats::{LAST_SUBJECT_SEQUENCE, Message, Subject};
 
-use super::messages::{MessageId, Messages, StreamKey};
-use super::{HistoryPoint, Placement};
+use super::messages::{MessageId, Messages};
+use super::{HistoryPoint, Placement, StreamKey};
 
 /// The number of a key's latest revisions that are compared.
 const MAX_REVISIONS: usize = 64;
@@ -101,7 +101,7 @@ impl LostUpdates {
         let is_unconditional_put =
             [LAST_SUBJECT_SEQUENCE, "KV-Operation"].iter().all(|it| message.header(it).is_none());
         let mut revisions = self.keys.remove(&key).map(Arc::unwrap_or_clone).unwrap_or_default();
-        // A bucket that was recreated, or has lost messages, uses their numbers again.
+        // A bucket that has lost messages, uses their numbers again.
         revisions.retain(|old| old.number < number);
         let previous = revisions.last().map_or(0, |last| last.number);
         let builds_on =

@@ -1,6 +1,7 @@
 //! Where the acknowledged messages are now: on a reachable server, only on unreachable ones, or nowhere.
 
 use std::cell::LazyCell;
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -9,19 +10,17 @@ use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::{Publication, Stream, StreamCommand};
 use crate::kernel::{ProcId, Time};
 use crate::server::{GroupEntry, GroupRaft, HostedStream, Server};
-use crate::world::{ClusterId, JetStreamId, Replica, StreamView, World};
+use crate::world::{ClusterId, Replica, StreamView, World};
 
-use super::messages::{MessageId, Messages, StreamKey, digest};
+use super::messages::{MessageId, Messages, digest};
 use super::placements::Placements;
-use super::{Count, Placement, Record, TrackedMessage};
+use super::{Count, Placement, Record, StreamAddress, StreamKey, TrackedMessage};
 
 /// A message that a stream has acknowledged to its publisher, under a sequence of its own.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AckedMessage {
-    /// The stream's JetStream.
-    pub jetstream: JetStreamId,
-    /// The stream that the ack names.
-    pub stream: Arc<str>,
+    /// The stream that has sent the ack.
+    pub stream: StreamKey,
     /// The sequence that the ack names.
     pub seq: u64,
     /// The beginning of its payload.
@@ -104,8 +103,8 @@ impl World {
         let Some(record) = self.record.as_ref().filter(|record| record.has_crashed) else {
             return Vec::new();
         };
-        let gone =
-            record.placements.streams().filter(|key| existing.iter().all(|it| it.key() != **key));
+        let existing: BTreeSet<StreamKey> = existing.iter().map(StreamView::key).collect();
+        let gone = record.placements.streams().filter(|key| !existing.contains(key));
         let searched = gone.map(|key| (key, self.lost_after(key, 0)));
         searched.filter(|(_, lost)| !lost.is_empty()).collect()
     }
@@ -123,15 +122,11 @@ impl World {
         let acked = |message: &TrackedMessage| {
             let acked_as = message.acked_as.as_ref()?;
             let is_acked_place = |place: &&Placement| {
-                place.stream.name == acked_as.stream && place.id.seq == acked_as.seq
+                place.stream == acked_as.stream && place.id.seq == acked_as.seq
             };
             let placement = message.originals().find(is_acked_place);
-            let publisher = || Some(self.jetstream_of(self.process(message.client.as_deref()?)?));
             Some(AckedMessage {
-                jetstream: placement
-                    .map(|placement| placement.stream.jetstream)
-                    .or_else(publisher)?,
-                stream: Arc::clone(&acked_as.stream),
+                stream: acked_as.stream.clone(),
                 seq: acked_as.seq,
                 text: String::from_utf8_lossy(&message.excerpt).into_owned(),
                 is_removed: placement.is_some_and(|placement| placement.removal.is_some()),
@@ -249,11 +244,18 @@ fn is_reachable(world: &World, server: ProcId) -> bool {
 
 impl<'a> Holders<'a> {
     fn for_all_streams(world: &'a World, placements: &'a Placements) -> BTreeMap<StreamKey, Self> {
-        world
-            .streams()
-            .iter()
-            .map(|view| (view.key(), Self::new(world, view, placements)))
-            .collect()
+        let mut all = BTreeMap::new();
+        for view in world.streams() {
+            for replica in &view.replicas {
+                let created = replica.stream.created();
+                if let Entry::Vacant(entry) = all.entry(view.address().key(created))
+                    && let Some(own) = view.clone().created_at(created)
+                {
+                    entry.insert(Self::new(world, &own, placements));
+                }
+            }
+        }
+        all
     }
 
     fn new(world: &World, view: &StreamView<'a>, placements: &'a Placements) -> Self {
@@ -362,11 +364,20 @@ fn unapplied_publications(raft: &GroupRaft) -> impl Iterator<Item = &Publication
 /// Returns the replicas of a stream, including those on servers that are down.
 pub(super) fn replicas<'a>(
     world: &'a World,
-    stream: &'a StreamKey,
-) -> impl Iterator<Item = &'a HostedStream> {
-    let own =
-        world.servers().filter(|(server, ..)| world.jetstream_of(*server) == stream.jetstream);
-    own.filter_map(|(.., server)| server.stream(&stream.name))
+    stream: &StreamKey,
+) -> impl Iterator<Item = &'a HostedStream> + use<'a> {
+    let created = stream.created;
+    replicas_at(world, &stream.address()).filter(move |it| it.stream.created() == created)
+}
+
+/// Returns the replicas of every stream that has had an address.
+pub(super) fn replicas_at<'a>(
+    world: &'a World,
+    address: &StreamAddress,
+) -> impl Iterator<Item = &'a HostedStream> + use<'a> {
+    let StreamAddress { jetstream, name } = address.clone();
+    let own = world.servers().filter(move |(server, ..)| world.jetstream_of(*server) == jetstream);
+    own.filter_map(move |(.., server)| server.stream(&name))
 }
 
 /// Returns whether a replica has a message at this place, in its store or in its Raft log.

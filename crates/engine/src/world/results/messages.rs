@@ -10,12 +10,12 @@ use crate::jetstream::stream::Replacement;
 use crate::kernel::{Digest, EventId, ProcId, Span, Time};
 use crate::nats::api::Limit;
 use crate::nats::{LAST_SUBJECT_SEQUENCE, Message, Subject};
-use crate::world::{ClusterId, JetStreamId, StreamView, World};
+use crate::world::{ClusterId, StreamView, World};
 
-use super::Count;
 use super::harm::HarmIndex;
 use super::harm_log::HarmLog;
 use super::work::{Finish, GiveUp, Skip};
+use super::{ConsumerKey, Count, StreamKey};
 
 /// The number of bytes of a payload that are kept, to tell a person which message it is.
 const EXCERPT_BYTES: usize = 48;
@@ -24,35 +24,6 @@ const MIN_KEPT_MESSAGES: u64 = 10_000;
 
 /// The number of a message, in the order of their first publishes.
 pub(super) type MessageId = u64;
-
-/// Identifies a stream in a world.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct StreamKey {
-    /// Its JetStream, from [`World::jetstream_of`].
-    pub jetstream: JetStreamId,
-    /// Unique within that JetStream.
-    pub name: Arc<str>,
-}
-
-impl StreamView<'_> {
-    /// Returns what identifies it in a world.
-    pub fn key(&self) -> StreamKey {
-        StreamKey { jetstream: self.jetstream, name: Arc::clone(self.name) }
-    }
-}
-
-/// Identifies a consumer in a world.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct ConsumerKey {
-    pub(super) stream: StreamKey,
-    pub(super) name: Arc<str>,
-}
-
-impl ConsumerKey {
-    pub(super) fn is(&self, stream: &StreamKey, name: &str) -> bool {
-        self.stream == *stream && *self.name == *name
-    }
-}
 
 /// A point in the history of a world: its virtual time and its position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -138,8 +109,8 @@ pub struct Removed {
     pub event: EventId,
     /// The moment of that event.
     pub moment: HistoryPoint,
-    /// The names of the consumers that were still to get it.
-    pub missed_by: Box<[Arc<str>]>,
+    /// The consumers that were still to get it.
+    pub missed_by: Box<[ConsumerKey]>,
     /// True if that is harm: one of them was durable, and the message was not simply out of date; a burst
     /// has outrun one of them; or no one had read it when interest retention dropped it.
     pub is_unread: bool,
@@ -158,6 +129,8 @@ pub enum RemovalCause {
     Unneeded,
     /// Interest retention, when a request deleted the last consumer that needed it.
     Abandoned,
+    /// Interest retention, when an edit of its filters excluded it from the last consumer that needed it.
+    Excluded,
     /// Interest retention, at once: no consumer wanted it.
     Unwanted,
     /// A later message of this kind.
@@ -192,10 +165,8 @@ pub enum Miss {
 pub struct MissedCopy {
     /// The stream that mirrors or sources one with the message.
     pub copy: StreamKey,
-    /// The time at which that stream was created. A later one of its name has missed nothing.
-    pub copy_created: Time,
     /// The stream that has or had the message.
-    pub(super) origin: StreamKey,
+    pub origin: StreamKey,
     /// Its sequence and time there.
     pub(crate) id: StoredId,
     /// False if the origin had given up that sequence by then, so that there is no place to mark.
@@ -203,6 +174,19 @@ pub struct MissedCopy {
     /// The reason.
     pub why: Miss,
     /// The moment at which that became certain.
+    pub moment: HistoryPoint,
+}
+
+/// A stream's decision to take a message for a retry of another one, because the two have the same ID.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Dropped {
+    /// The stream that has acknowledged the message without storing it.
+    pub stream: StreamKey,
+    /// The `Nats-Msg-Id`.
+    pub id: Arc<str>,
+    /// The place in `stream` of the earlier message with that ID.
+    pub earlier: StoredId,
+    /// The moment at which the publisher got the ack.
     pub moment: HistoryPoint,
 }
 
@@ -219,7 +203,7 @@ pub(super) struct LeftBehind {
 /// What an ack promised: this stream has this payload under this sequence.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct AckedPosition {
-    pub stream: Arc<str>,
+    pub stream: StreamKey,
     pub seq: u64,
     /// The [`digest`] of the payload.
     pub payload: u64,
@@ -242,6 +226,10 @@ pub struct TrackedMessage {
     pub tries: u32,
     /// True if the ack of one of them has said that the stream had the message already.
     pub is_deduplicated: bool,
+    /// The first time that a stream took it for another message. See [`Self::dropped`].
+    pub(super) mistaken: Option<Box<Dropped>>,
+    /// The streams that have dropped other messages, because they knew their ID from this one.
+    pub id_reused_in: Vec<StreamKey>,
     /// True if its publisher has waited for an ack, or waits for a connection to ask for one.
     pub(super) asks_for_ack: bool,
     /// What its publisher knows.
@@ -351,9 +339,13 @@ impl TrackedMessage {
 
     /// Returns the places where one stream has stored it.
     pub fn placements_in(&self, view: &StreamView<'_>) -> impl Iterator<Item = &Placement> {
-        self.placements
-            .iter()
-            .filter(|it| it.stream.jetstream == view.jetstream && it.stream.name == *view.name)
+        let stream = view.key();
+        self.placements.iter().filter(move |it| it.stream == stream)
+    }
+
+    /// Returns how a stream has dropped it for the ID of another message, unless any stream has stored it.
+    pub fn dropped(&self) -> Option<&Dropped> {
+        if self.placements.is_empty() { self.mistaken.as_deref() } else { None }
     }
 
     /// Returns the place where a stream has stored it under this sequence and time.
@@ -430,7 +422,7 @@ impl TrackedMessage {
 
     /// Returns the first place where a stream has stored it for a second time.
     pub(super) fn second_placement(&self) -> Option<&Placement> {
-        first_repeated(self.placements.iter(), |a, b| a.stream == b.stream)
+        Some(first_repeated(self.placements.iter(), |a, b| a.stream == b.stream)?.1)
     }
 
     /// Returns its places in the streams that have stored it more than once, grouped by stream. The stream
@@ -462,18 +454,20 @@ impl TrackedMessage {
         let lacking = self.left_behind.take().or_else(|| earlier.left_behind.clone());
         self.left_behind =
             lacking.filter(|it| self.placements.iter().all(|place| place.stream != it.promoted));
+        self.mistaken = earlier.mistaken.clone().or_else(|| self.mistaken.take());
         self.skipped = earlier.skipped.clone().or_else(|| self.skipped.take());
         self.missed.splice(..0, earlier.missed.iter().cloned());
     }
 }
 
-/// Returns the first item that is `alike` to an earlier item.
+/// Returns the first item that is `alike` to an earlier item, after that earlier item.
 pub(super) fn first_repeated<'a, T>(
     items: impl Iterator<Item = &'a T> + Clone,
     alike: impl Fn(&T, &T) -> bool,
-) -> Option<&'a T> {
-    let repeats = |(n, item): &(usize, &T)| items.clone().take(*n).any(|other| alike(other, item));
-    items.clone().enumerate().find(repeats).map(|(_, item)| item)
+) -> Option<(&'a T, &'a T)> {
+    items.clone().enumerate().find_map(|(n, item)| {
+        Some((items.clone().take(n).find(|earlier| alike(earlier, item))?, item))
+    })
 }
 
 impl Messages {
@@ -519,7 +513,7 @@ impl Messages {
         change(message);
         let new_marks = message.marks();
         self.harm.replace(&marks, &new_marks);
-        self.harm_log.replace(&marks, &new_marks, &message.subject);
+        self.harm_log.replace(&marks, &new_marks, (id, &message.subject));
         self.harm.add_misses(message, 1);
         add_to_totals(&mut self.totals, message, 1);
         if message.second_placement().is_some() {
@@ -533,7 +527,7 @@ impl Messages {
         add_to_totals(&mut self.totals, &message, -1);
         let marks = message.marks();
         self.harm.replace(&marks, &[]);
-        self.harm_log.replace(&marks, &[], &message.subject);
+        self.harm_log.replace(&marks, &[], (id, &message.subject));
         self.harm.add_misses(&message, -1);
         Some(message)
     }

@@ -18,21 +18,24 @@ use crate::nats::Delivery;
 use crate::server::Note as ServerNote;
 use crate::world::{Event, EventKind, Note, World};
 
-use super::message_locations::{is_on_a_replica, replicas, unapplied_commands};
-use super::messages::{MessageId, Messages, StreamKey};
+use super::message_locations::{is_on_a_replica, replicas, replicas_at, unapplied_commands};
+use super::messages::{MessageId, Messages};
 use super::placements::Placements;
 use super::stream_logs::StreamLogs;
 use super::transit::Transit;
-use super::{CopyLog, HistoryPoint, Miss, MissedCopy, Placement, StreamLog, TrackedMessage};
+use super::{
+    CopyLog, HistoryPoint, Miss, MissedCopy, Placement, StreamAddress, StreamKey, StreamLog,
+    TrackedMessage,
+};
 
 /// The highest sequence in a range. A set of ranges needs one more to compare their ends.
 const LAST_SEQ: u64 = u64::MAX - 1;
 
-/// A stream, and one from which it copies.
+/// A stream, and an address from which it copies.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Feed {
     copy: StreamKey,
-    origin: StreamKey,
+    origin: StreamAddress,
 }
 
 /// The messages of a feed that are to be judged, besides those that the copy has passed in this step.
@@ -119,7 +122,7 @@ impl Misses {
         };
         if is_upheaval {
             let jetstream = world.jetstream_of(event.place);
-            self.check_lacking(logs, |stream| stream.jetstream == jetstream);
+            self.check_lacking(logs, |address| address.jetstream == jetstream);
         }
     }
 
@@ -127,10 +130,10 @@ impl Misses {
     pub(super) fn check_lacking(
         &mut self,
         logs: &StreamLogs,
-        is_affected: impl Fn(&StreamKey) -> bool,
+        is_affected: impl Fn(&StreamAddress) -> bool,
     ) {
         for (copy, origin) in logs.feeds() {
-            if is_affected(copy) || is_affected(origin) {
+            if is_affected(&copy.address()) || is_affected(origin) {
                 self.due(copy, origin).is_all_lacking = true;
             }
         }
@@ -139,24 +142,24 @@ impl Misses {
     /// Marks as due a sequence of an origin, for all its copies.
     pub(super) fn check_in_origin(&mut self, logs: &StreamLogs, stream: &StreamKey, seq: u64) {
         for (copy, origin) in logs.feeds() {
-            if origin == stream {
+            if stream.is_at(origin) {
                 self.check(copy, origin, seq);
             }
         }
     }
 
     /// Marks as due a sequence of an origin, for one copy.
-    pub(super) fn check(&mut self, copy: &StreamKey, origin: &StreamKey, seq: u64) {
+    pub(super) fn check(&mut self, copy: &StreamKey, origin: &StreamAddress, seq: u64) {
         let seq = seq.min(LAST_SEQ);
         self.due(copy, origin).seqs.insert(seq..=seq);
     }
 
     /// Marks as due the sequences that a copy may have passed in this step.
-    pub(super) fn check_position(&mut self, copy: &StreamKey, origin: &StreamKey) {
+    pub(super) fn check_position(&mut self, copy: &StreamKey, origin: &StreamAddress) {
         self.due(copy, origin);
     }
 
-    fn due(&mut self, copy: &StreamKey, origin: &StreamKey) -> &mut Due {
+    fn due(&mut self, copy: &StreamKey, origin: &StreamAddress) -> &mut Due {
         self.due.entry(Feed { copy: copy.clone(), origin: origin.clone() }).or_default()
     }
 
@@ -187,15 +190,12 @@ impl Misses {
         }
         for (feed, mut due) in std::mem::take(&mut self.due) {
             let has_queued_copies = feed.has_queued_copies(world);
-            let origin_created = logs.get(&feed.origin).map_or(Time::ZERO, |log| log.created);
-            let Some(log) = logs.get_mut(&feed.copy).filter(|log| log.deletion.is_none()) else {
+            let origin_created = logs.latest(&feed.origin).map_or(Time::ZERO, |it| it.created);
+            let Some(log) = logs.get_mut(&feed.copy).filter(|log| log.is_current()) else {
                 continue;
             };
-            let created = log.created;
             for copy in log.copies_of(&feed.origin) {
-                // A server that was away may still have an earlier stream of this name.
-                let own = replicas(world, &feed.copy).filter(|it| it.stream.created() == created);
-                let position = copy.position(own, origin_created);
+                let position = copy.position(replicas(world, &feed.copy), origin_created);
                 due.advance(copy, position);
             }
             let judge = Judge {
@@ -208,8 +208,7 @@ impl Misses {
             };
             let mut lacking = RangeInclusiveSet::new();
             for seqs in due.seqs.iter() {
-                let stored = placements.after(&feed.origin, seqs.start().saturating_sub(1));
-                for (id, message) in stored.take_while(|(id, _)| seqs.contains(&id.seq)) {
+                for (_, id, message) in placements.at_address_within(&feed.origin, seqs.clone()) {
                     if judge.update(messages, message) {
                         lacking.insert(id.seq..=id.seq);
                     }
@@ -234,11 +233,11 @@ impl Feed {
     /// removal.
     fn has_queued_copies(&self, world: &World) -> bool {
         world.servers().any(|(id, _, server)| {
-            let is_in = |stream: &StreamKey| world.jetstream_of(id) == stream.jetstream;
+            let jetstream = world.jetstream_of(id);
             let is_frozen_origin =
                 world.sim().has_backlog(id) && server.stream(&self.origin.name).is_some();
-            (is_frozen_origin && is_in(&self.origin))
-                || (server.has_queued_copies(&self.copy.name) && is_in(&self.copy))
+            (is_frozen_origin && jetstream == self.origin.jetstream)
+                || (server.has_queued_copies(&self.copy.name) && jetstream == self.copy.jetstream)
         })
     }
 }
@@ -276,7 +275,7 @@ impl Judge<'_> {
     /// Records or withdraws the miss of a message. Returns whether the copy lacks the message.
     fn update(&self, messages: &mut Messages, id: MessageId) -> bool {
         let Some(message) = messages.get(id) else { return false };
-        let is_own = |it: &MissedCopy| it.copy == *self.copy && it.copy_created == self.log.created;
+        let is_own = |it: &MissedCopy| it.copy == *self.copy;
         let was_missed = message.missed.iter().any(is_own);
         match self.fate(message, was_missed) {
             Fate::NotWanted | Fate::Copied => return false,
@@ -303,7 +302,6 @@ impl Judge<'_> {
                 };
                 fate = Fate::Missed(MissedCopy {
                     copy: self.copy.clone(),
-                    copy_created: self.log.created,
                     origin: placement.stream.clone(),
                     id: placement.id,
                     has_sequence: why != Miss::Lost && !self.placements.is_replaced(placement),
@@ -317,8 +315,7 @@ impl Judge<'_> {
 
     /// Returns whether this is a place in the copy that it still has, or has removed on purpose.
     fn is_valid_copy(&self, placement: &Placement, message: &TrackedMessage) -> bool {
-        // An earlier stream of its name has copied nothing for it.
-        if placement.stream != *self.copy || placement.moment < self.log.since {
+        if placement.stream != *self.copy {
             return false;
         }
         placement.removal.is_some() || is_on_a_replica(self.world, placement, message)
@@ -368,7 +365,9 @@ impl Judge<'_> {
         if !placement.is_copy() {
             return false;
         }
-        let origins = || replicas(self.world, &placement.stream).map(|hosted| &hosted.stream);
+        // A stream that has replaced the origin fetches the message too.
+        let address = placement.stream.address();
+        let origins = || replicas_at(self.world, &address).map(|hosted| &hosted.stream);
         let has_gone_back = self.placements.is_replaced(placement)
             || origins().all(|it| it.store().last_seq() < placement.id.seq);
         has_gone_back

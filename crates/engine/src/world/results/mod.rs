@@ -6,7 +6,8 @@
 //!
 //! # What makes two publishes the same message
 //!
-//! - They go to the same stream with the same `Nats-Msg-Id`, or with the same [`APP_MSG_ID`].
+//! - They have the same `Nats-Msg-Id` or [`APP_MSG_ID`], subject and payload, and go to the same stream. A
+//!   stream that has copied the message, or has taken over in a failover, stands for the first one.
 //! - The second is a retry: the same client sends the same subject, headers and payload again, after it got
 //!   no answer or "no responders". A stream's rejection is final, so what follows it is a new message.
 //! - A fault has sent one frame twice.
@@ -27,9 +28,11 @@ mod faults;
 mod gauges;
 mod harm;
 mod harm_log;
+mod keys;
 mod leader_gaps;
 mod losses;
 mod lost_updates;
+mod message_ids;
 mod message_locations;
 mod messages;
 mod misses;
@@ -53,10 +56,9 @@ use std::sync::Arc;
 
 use crate::jetstream::store::{StoredId, StoredMessage};
 use crate::kernel::{EventId, ProcId, Span, Time};
-use crate::nats::api::StreamSource;
-use crate::world::{ClusterId, JetStreamId, StreamView, World};
+use crate::world::{StreamView, World};
 
-use messages::{ConsumerKey, MessageId, Messages};
+use messages::{MessageId, Messages};
 use series::Buckets;
 
 pub use at_event::{Answered, AtEvent};
@@ -71,10 +73,11 @@ pub use failovers::{DivergedStream, Divergence};
 pub use faults::{FaultOrigin, FaultSpan};
 pub use harm::{FinishedTask, StreamHarm};
 pub use harm_log::{Eraser, Harm, HarmCause, HarmKind};
+pub use keys::{ConsumerKey, StreamAddress, StreamKey};
 pub use message_locations::{AckedMessage, LostMessage};
 pub use messages::{
-    EarlierOutcome, HistoryPoint, Miss, MissedCopy, Placement, PublishOutcome, RemovalCause,
-    Removed, StreamKey, TrackedMessage,
+    Dropped, EarlierOutcome, HistoryPoint, Miss, MissedCopy, Placement, PublishOutcome,
+    RemovalCause, Removed, TrackedMessage,
 };
 pub use past::Past;
 pub use periods::{Downtime, Period};
@@ -126,10 +129,8 @@ pub struct CountedMessage<'a> {
 /// A message that a stream has stored more than once.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Duplicate {
-    /// The stream's JetStream.
-    pub jetstream: JetStreamId,
-    /// The name of the stream that stored it more than once.
-    pub stream: Arc<str>,
+    /// The stream that stored it more than once.
+    pub stream: StreamKey,
     /// The sequences, oldest first. The stream may have removed some of them since.
     pub seqs: Vec<u64>,
 }
@@ -203,22 +204,6 @@ impl Results {
 }
 
 impl World {
-    /// Returns the stream with this key, in whichever cluster of its JetStream it is placed.
-    pub fn stream_by_key(&self, key: &StreamKey) -> Option<StreamView<'_>> {
-        self.stream(key.jetstream.first_cluster(), &key.name)
-    }
-
-    /// Returns the key of the stream with this name in the JetStream of a server or an app.
-    pub(crate) fn stream_key(&self, process: ProcId, name: impl Into<Arc<str>>) -> StreamKey {
-        StreamKey { jetstream: self.jetstream_of(process), name: name.into() }
-    }
-
-    /// Returns the key of the stream that a mirror or a source of `copy` reads, unless its domain is unknown.
-    pub(crate) fn origin_key(&self, copy: &StreamKey, source: &StreamSource) -> Option<StreamKey> {
-        let jetstream = self.origin_jetstream(copy.jetstream.first_cluster(), source)?;
-        Some(StreamKey { jetstream, name: source.name.as_str().into() })
-    }
-
     /// Stops recording results, which saves time and memory where they are never read.
     #[must_use]
     pub fn without_results(mut self) -> Self {
@@ -273,8 +258,8 @@ impl World {
     }
 
     /// Returns the history of a consumer, which may be deleted.
-    pub fn consumer_log(&self, stream: StreamKey, name: &Arc<str>) -> Option<&ConsumerLog> {
-        self.record.as_ref()?.consumer_logs.get(&ConsumerKey { stream, name: Arc::clone(name) })
+    pub fn consumer_log(&self, consumer: &ConsumerKey) -> Option<&ConsumerLog> {
+        self.record.as_ref()?.consumer_logs.get(consumer)
     }
 
     /// Returns the histories of a stream's consumers, with some that are deleted, by name.
@@ -283,19 +268,20 @@ impl World {
     }
 
     /// Returns the places where a stream has stored messages, the highest sequence first. In a long run, old
-    /// ones that no stream has any more are missing. Of an earlier stream with the same name, only those
-    /// that were deleted with it are included.
+    /// ones that no stream has any more are missing.
     pub fn placements<'a>(&'a self, stream: &'a StreamKey) -> impl Iterator<Item = &'a Placement> {
         self.record.iter().flat_map(move |record| {
             let stored = record.placements.newest_first(stream);
-            let created = self.stream_log(stream).map_or(Time::ZERO, |log| log.created);
-            let is_of_earlier_stream = move |removal: &Removed| {
-                removal.moment.at < created && removal.cause != RemovalCause::StreamDeleted
-            };
-            stored
-                .filter_map(|(id, message)| record.messages.get(message)?.placement(stream, id))
-                .filter(move |it| !it.removal.as_deref().is_some_and(is_of_earlier_stream))
+            stored.filter_map(|(id, message)| record.messages.get(message)?.placement(stream, id))
         })
+    }
+
+    /// Returns the streams that have had an address, each with its history, in the order of their creation.
+    pub fn streams_ever_at(&self, address: &StreamAddress) -> Vec<(&StreamKey, &StreamLog)> {
+        let mut streams: Vec<_> =
+            self.record.iter().flat_map(|record| record.stream_logs.at(address)).collect();
+        streams.sort_by_key(|(_, log)| log.since);
+        streams
     }
 
     /// Returns what is known about a message that a stream has.
@@ -332,23 +318,20 @@ impl World {
         record.failovers.divergences(self, &record.placements)
     }
 
-    /// Returns whether the first failover between two streams, each given by cluster and name, went from
-    /// `home` to `other`. They may have been deleted and created again since.
-    pub fn is_home_of(&self, home: (ClusterId, &str), other: (ClusterId, &str)) -> bool {
-        let [home, other] = [home, other].map(|(at, name)| StreamKey {
-            jetstream: self.topology().jetstream_of(at),
-            name: name.into(),
-        });
-        self.record.as_ref().is_some_and(|record| record.failovers.began_at(&home, &other))
+    /// Returns whether the first failover between two addresses went from `home` to `other`. A fail back
+    /// deletes a stream and creates another, so keys would not do.
+    pub fn is_home_of(&self, home: &StreamAddress, other: &StreamAddress) -> bool {
+        self.record.as_ref().is_some_and(|record| record.failovers.began_at(home, other))
     }
 
-    /// Returns the longest time for which a client's publishes to a stream of this name failed. Cheap to
-    /// call.
-    pub fn longest_outage(&self, stream: &str) -> Span {
-        let mut outages = self.record.iter().flat_map(|record| record.publishes.outages.longest());
-        outages
-            .find(|outage| *outage.stream == *stream)
-            .map_or(Span::ZERO, |outage| outage.length())
+    /// Returns the longest time for which a client's publishes failed that were meant for a stream, or for an
+    /// earlier one at its address. Cheap to call.
+    pub fn longest_outage(&self, stream: &StreamKey) -> Span {
+        let Some(record) = &self.record else { return Span::ZERO };
+        let is_meant = |meant: &StreamKey| meant.shares_address(stream);
+        let outages = record.publishes.outages.longest();
+        let longest = outages.iter().find(|outage| outage.stream.as_ref().is_some_and(is_meant));
+        longest.map_or(Span::ZERO, Period::length)
     }
 
     /// Returns the messages that an application has published to streams lately, newest first. Costs next to
@@ -370,8 +353,7 @@ impl World {
                 let mut seqs: Vec<u64> = current.map(|placement| placement.id.seq).collect();
                 seqs.sort_unstable();
                 if seqs.len() > 1 {
-                    let StreamKey { jetstream, name } = places[0].stream.clone();
-                    duplicates.push(Duplicate { jetstream, stream: name, seqs });
+                    duplicates.push(Duplicate { stream: places[0].stream.clone(), seqs });
                 }
             }
         }

@@ -5,18 +5,18 @@ use std::sync::Arc;
 
 use crate::kernel::{Span, Time};
 
-use super::HistoryPoint;
 use super::periods::{Longest, Period};
+use super::{HistoryPoint, StreamKey};
 
 /// A publisher that pauses for longer than this has stopped trying, so the outage ends with its last failure.
 pub(super) const MAX_RETRY_PAUSE: Span = Span::secs(10);
 
-/// A client and the stream that it publishes to, by name.
+/// A client and the stream that it publishes to.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Publisher {
     pub client: Arc<str>,
-    /// Empty for a subject that no stream has had.
-    pub stream: Arc<str>,
+    /// `None` for a subject that no stream has had.
+    pub stream: Option<StreamKey>,
 }
 
 /// The outages of a run.
@@ -55,7 +55,7 @@ impl Outages {
         if !self.open.is_empty() {
             self.end(&publisher, sent, now);
             // Also ends the outage of publishes for which there was no stream: it may exist by now.
-            self.end(&Publisher { stream: Arc::default(), ..publisher.clone() }, sent, now);
+            self.end(&Publisher { stream: None, ..publisher.clone() }, sent, now);
         }
         self.last_answers.insert(publisher, now);
     }

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use crate::kernel::{Span, Time};
-use crate::world::JetStreamId;
 
-use super::HistoryPoint;
+use super::{HistoryPoint, StreamKey};
 
 /// The number of periods that are kept of each measure.
 const MAX_PERIODS: usize = 20;
@@ -49,10 +48,8 @@ impl Downtime {
 /// A period of a [`Downtime`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Period {
-    /// The name of the stream. Empty for publishes to a subject that no stream has had.
-    pub stream: Arc<str>,
-    /// The JetStream of a stream without a leader; `None` for failed publishes.
-    pub jetstream: Option<JetStreamId>,
+    /// The stream; `None` for publishes to a subject that no stream has had.
+    pub stream: Option<StreamKey>,
     /// The name of the application whose publishes failed; `None` for a time without a leader.
     pub client: Option<Arc<str>>,
     /// The loss of the leader, or the first publish that failed or had to wait for a connection.
@@ -64,8 +61,8 @@ pub struct Period {
 }
 
 impl Period {
-    pub(super) const fn begin(stream: Arc<str>, from: HistoryPoint) -> Self {
-        Self { stream, jetstream: None, client: None, from, to: from.at, is_over: false }
+    pub(super) const fn begin(stream: Option<StreamKey>, from: HistoryPoint) -> Self {
+        Self { stream, client: None, from, to: from.at, is_over: false }
     }
 
     /// Returns the virtual time from its beginning to its end.
@@ -75,7 +72,7 @@ impl Period {
 
     /// Returns the name of what it is about: the application, or else the stream.
     pub fn name(&self) -> &str {
-        self.client.as_ref().unwrap_or(&self.stream)
+        self.client.as_deref().or(self.stream.as_ref().map(|it| &*it.name)).unwrap_or_default()
     }
 }
 

@@ -14,9 +14,9 @@ use crate::nats::{Delivery, Message};
 use crate::world::{JetStreamId, World};
 
 use super::consumer_logs::ConsumerLogs;
-use super::messages::{ConsumerKey, MessageId, Messages, RemovalCause, Removed, StreamKey, digest};
+use super::messages::{MessageId, Messages, RemovalCause, Removed, digest};
 use super::work::{AckState, Finish, Membership};
-use super::{HistoryPoint, Placement};
+use super::{ConsumerKey, HistoryPoint, Placement, StreamAddress, StreamKey};
 
 /// The messages that the streams have stored, including those removed since.
 #[derive(Debug, Clone, Default)]
@@ -35,7 +35,7 @@ pub(super) struct Placements {
 #[derive(Debug, Clone)]
 pub(super) struct Original {
     pub(super) message: MessageId,
-    pub(super) origin: StreamKey,
+    pub(super) origin: StreamAddress,
     /// Its sequence in the origin.
     pub(super) seq: u64,
 }
@@ -72,6 +72,31 @@ impl Placements {
         let later =
             self.streams.get(stream).into_iter().flat_map(move |stored| stored.iter_from(&from));
         later.map(|(id, message)| (*id, *message))
+    }
+
+    /// Returns the messages with some sequences in every stream that has had an address. A mirror or source
+    /// follows the address of its origin.
+    pub(super) fn at_address_within<'a>(
+        &'a self,
+        address: &StreamAddress,
+        seqs: RangeInclusive<u64>,
+    ) -> impl Iterator<Item = (&'a StreamKey, StoredId, MessageId)> + use<'a> {
+        address.entries(&self.streams).flat_map(move |(stream, stored)| {
+            let (first, last) = (*seqs.start(), *seqs.end());
+            let later = stored.iter_from(&StoredId { seq: first, at: Time::ZERO });
+            later
+                .take_while(move |(id, _)| id.seq <= last)
+                .map(move |(id, message)| (stream, *id, *message))
+        })
+    }
+
+    /// Returns the message that was stored last under a sequence at an address.
+    pub(super) fn latest_at(
+        &self,
+        address: &StreamAddress,
+        seq: u64,
+    ) -> Option<(&StreamKey, StoredId, MessageId)> {
+        self.at_address_within(address, seq..=seq).last()
     }
 
     /// Returns the messages that a stream may have lost: those under sequences that it has used again or
@@ -123,9 +148,17 @@ impl Placements {
         latest.is_some_and(|(id, _)| id != placement.id)
     }
 
-    /// Returns whether a stream has gone back, and come to a sequence for a second time.
+    /// Returns whether a sequence was given out before at a stream's address: the stream has gone back, or has
+    /// replaced one that had reached the sequence.
     pub(super) fn is_reused(&self, stream: &StreamKey, seq: u64) -> bool {
+        let has_reached = |stored: &CowMap<StoredId, MessageId>| {
+            stored.last().is_some_and(|(id, _)| id.seq >= seq)
+        };
         self.reused.get(stream).is_some_and(|seqs| seqs.contains(&seq))
+            || stream
+                .address()
+                .entries(&self.streams)
+                .any(|(other, stored)| other != stream && has_reached(stored))
     }
 
     /// Returns the message that a mirror or source has copied, if this is such a copy.
@@ -138,11 +171,12 @@ impl Placements {
         seq: u64,
         Publication { message, at, seq: origin_seq, .. }: &Publication,
     ) -> Option<Original> {
-        let origin = |source| world.origin_key(copy, source);
+        let origin = |source| world.origin_address(copy, source);
         if let Some(mirror) = &config.mirror {
             let origin = origin(mirror)?;
             let seq = origin_seq.unwrap_or(seq);
-            let message = self.get(&origin, StoredId { seq, at: *at })?;
+            let mut stored = self.at_address_within(&origin, seq..=seq);
+            let (.., message) = stored.find(|(_, id, _)| id.at == *at)?;
             return Some(Original { message, origin, seq });
         }
         let (id, SourcePosition { seq, .. }) =
@@ -151,44 +185,40 @@ impl Placements {
         // While the copy is on its way, the origin may lose the message and reuse its sequence. The payload
         // tells the two apart, unless the stream is a counter, which stores its own total.
         let payload = digest(&[&message.payload]);
-        let stored = self.streams.get(&origin)?.iter_back_from(&StoredId { seq, at: Time::MAX });
-        let mut candidates =
-            stored.take_while(|(id, _)| id.seq == seq).map(|(_, message)| *message);
-        let latest = candidates.next()?;
-        let has_payload =
-            |id: &MessageId| messages.get(*id).is_some_and(|it| it.payload == payload);
-        let message = std::iter::once(latest).chain(candidates).find(has_payload).unwrap_or(latest);
+        let has_payload = |id: MessageId| messages.get(id).is_some_and(|it| it.payload == payload);
+        let candidates = self.at_address_within(&origin, seq..=seq).map(|(.., message)| message);
+        let message = candidates.max_by_key(|message| has_payload(*message))?;
         Some(Original { message, origin, seq })
     }
 
-    /// Records that a message was stored. Returns whether its stream had reached its sequence before.
+    /// Records that a message was stored. Returns whether its sequence [is reused](Self::is_reused).
     pub(super) fn add(&mut self, messages: &mut Messages, id: MessageId, new: Placement) -> bool {
         let seq = new.id.seq;
-        let is_reused = self.after(&new.stream, seq.saturating_sub(1)).next().is_some();
-        if is_reused {
+        if self.after(&new.stream, seq.saturating_sub(1)).next().is_some() {
             let known = self.reused.entry(new.stream.clone()).or_insert(seq..=seq);
             *known = seq.min(*known.start())..=seq.max(*known.end());
         }
+        let is_reused = self.is_reused(&new.stream, seq);
         self.forget_later(messages, &new);
         self.point_to(id, &new);
         messages.harm.clear(&new.stream, seq);
         messages.update(id, |message| {
             // A stream that has lost a message, and stores it again, has it only once. The same holds if it
-            // has removed the message and gets it back from a copy, or was deleted since.
+            // has removed the message and gets it back from a copy, or takes the place of a deleted stream.
             let replaced = message.placements.extract_if(.., |old| {
-                let is_gone = || {
-                    self.is_replaced(old)
-                        || old
-                            .removal
-                            .as_ref()
-                            .is_some_and(|it| it.cause == RemovalCause::StreamDeleted)
-                        || (old.removal.is_some() && !old.is_copy() && new.is_copy())
-                };
-                old.stream == new.stream && (old.id.seq >= new.id.seq || is_gone())
+                if old.stream != new.stream {
+                    let cause = old.removal.as_ref().map(|it| it.cause);
+                    return old.stream.shares_address(&new.stream)
+                        && cause.is_none_or(|it| it == RemovalCause::StreamDeleted);
+                }
+                old.id.seq >= new.id.seq
+                    || self.is_replaced(old)
+                    || (old.removal.is_some() && !old.is_copy() && new.is_copy())
             });
             message.earlier_placements.extend(replaced);
-            message.left_behind.take_if(|lacking| lacking.promoted == new.stream);
-            message.missed.retain(|missed| missed.copy != new.stream);
+            // To create a copy again is a repair.
+            message.left_behind.take_if(|lacking| lacking.promoted.shares_address(&new.stream));
+            message.missed.retain(|missed| !missed.copy.shares_address(&new.stream));
             message.placements.reserve_exact(1);
             message.placements.push(new);
         });
@@ -196,7 +226,7 @@ impl Placements {
     }
 
     /// Forgets the removed messages that had the sequence of a new one, and a later time. A mirror keeps the
-    /// times of its origin, so those of an earlier stream with its name would pass for the latest.
+    /// times of its origin, so those of an earlier origin would pass for the latest.
     fn forget_later(&mut self, messages: &Messages, new: &Placement) {
         let Some(stored) = self.streams.get_mut(&new.stream) else { return };
         let mut later = Vec::new();
@@ -263,14 +293,15 @@ impl Placements {
     }
 
     /// Returns the stream and the message of a delivery. Streams of several clusters can have its name, and
-    /// a mirror even has the same sequences and times; then it is the stream in the client's JetStream.
+    /// a mirror even has the same sequences and times; then it is the latest stream in the client's
+    /// JetStream.
     pub(super) fn delivered(
         &self,
         stream: &str,
         id: StoredId,
         jetstream: JetStreamId,
     ) -> Option<(&StreamKey, MessageId)> {
-        let named = self.streams.iter().filter(|(key, _)| *key.name == *stream);
+        let named = self.streams.iter().rev().filter(|(key, _)| *key.name == *stream);
         let found = named.filter_map(|(key, stream)| Some((key, *stream.get(&id)?)));
         found.min_by_key(|(key, _)| key.jetstream != jetstream)
     }
@@ -295,15 +326,18 @@ impl Placements {
         if !is_redelivery && is_new {
             return;
         }
-        let consumer = ConsumerKey { stream: stream.clone(), name: Arc::clone(&delivery.consumer) };
-        let replay = logs.get(&consumer).filter(|log| log.is_replay(stored)).map(|log| log.created);
+        let consumer = logs.deliverer(stream, &delivery.consumer, stored);
+        let replay =
+            logs.get(&consumer).filter(|log| log.is_replay(stored)).map(|_| consumer.created);
         messages.update(id, |message| {
             if is_redelivery {
                 message.redeliveries = message.redeliveries.saturating_add(1);
                 message.redelivered.get_or_insert(moment);
             }
             // A consumer that has lost its state delivers with the same reply subject as before.
-            for finish in message.finishes.iter_mut().filter(|it| it.consumer == consumer) {
+            for finish in
+                message.finishes.iter_mut().filter(|it| it.consumer.shares_address(&consumer))
+            {
                 if let AckState::Sent(delivery) = &mut finish.ack {
                     *delivery = None;
                 }
@@ -313,7 +347,7 @@ impl Placements {
                     finish.replayed_by.get_or_insert(created);
                 }
             }
-            message.give_ups.retain(|it| it.consumer != consumer);
+            message.give_ups.retain(|it| !it.consumer.shares_address(&consumer));
         });
     }
 
@@ -322,6 +356,7 @@ impl Placements {
     pub(super) fn read_ack(
         &self,
         messages: &mut Messages,
+        logs: &ConsumerLogs,
         world: &World,
         client: ProcId,
         ack: &Message,
@@ -343,7 +378,7 @@ impl Placements {
             return messages.update(id, |message| message.is_terminated = true);
         }
         let sent = AckState::Sent(Some(digest(&[ack.subject.as_bytes()])));
-        let consumer = ConsumerKey { stream: stream.clone(), name: parsed.consumer };
+        let consumer = logs.deliverer(stream, &parsed.consumer, stored);
         let membership = membership(&consumer);
         messages.update(id, |message| {
             message
@@ -351,7 +386,10 @@ impl Placements {
                 .take_if(|it| membership.is_some_and(|own| own.lineage == it.membership.lineage));
             // The consumer of a mirror can have the same reply subjects as that of its origin.
             let find = |ack| {
-                message.finishes.iter().position(|it| it.ack == ack && it.consumer == consumer)
+                message
+                    .finishes
+                    .iter()
+                    .position(|it| it.ack == ack && it.consumer.shares_address(&consumer))
             };
             if let Some(index) = find(AckState::Unsent(client)) {
                 message.finishes[index].ack = sent;
@@ -361,6 +399,7 @@ impl Placements {
                 message.finishes.push(Finish {
                     consumer,
                     seq: stored.seq,
+                    is_redelivery: parsed.deliveries > 1,
                     membership,
                     ack: sent,
                     replayed_by: None,

@@ -8,6 +8,8 @@ use crate::jetstream::cow::CowMap;
 use crate::kernel::{EventId, ProcId, Span, Time};
 use crate::nats::Subject;
 
+use super::StreamKey;
+
 /// The shortest timeout that a client is assumed to have. Equal publishes that follow each other sooner are
 /// sent without waiting, and are not retries.
 pub(super) const SHORTEST_TIMEOUT: Span = Span::millis(500);
@@ -17,7 +19,7 @@ const LONGEST_TIMEOUT: Span = Span::secs(60);
 /// The publishes of programs that have no answer yet, by program, stream and the event that sent them. Each
 /// has its reply subject and its time.
 #[derive(Debug, Clone, Default)]
-pub(super) struct OpenPublishes(CowMap<(ProcId, Arc<str>, EventId), (Subject, Time)>);
+pub(super) struct OpenPublishes(CowMap<(ProcId, Option<StreamKey>, EventId), (Subject, Time)>);
 
 /// Returns the time before which a program cannot give up a publish that it sends now, if that is known.
 pub(super) fn earliest_timeout(program: &UserProgram, now: Time) -> Option<Time> {
@@ -28,35 +30,35 @@ impl OpenPublishes {
     pub(super) fn add(
         &mut self,
         program: ProcId,
-        stream: &Arc<str>,
+        stream: Option<&StreamKey>,
         event: EventId,
         reply: Subject,
         sent: Time,
     ) {
-        self.0.insert((program, Arc::clone(stream), event), (reply, sent));
+        self.0.insert((program, stream.cloned(), event), (reply, sent));
     }
 
-    pub(super) fn remove(&mut self, program: ProcId, stream: &Arc<str>, event: EventId) {
-        self.0.remove(&(program, Arc::clone(stream), event));
+    pub(super) fn remove(&mut self, program: ProcId, stream: Option<&StreamKey>, event: EventId) {
+        self.0.remove(&(program, stream.cloned(), event));
     }
 
     /// Returns a program's publishes to a stream that may have timed out at this time, oldest first.
     pub(super) fn overdue_at(
         &self,
         program: ProcId,
-        stream: &Arc<str>,
+        stream: Option<&StreamKey>,
         at: Time,
     ) -> Vec<(Subject, EventId)> {
-        let from = self.0.iter_from(&(program, Arc::clone(stream), EventId(0)));
+        let from = self.0.iter_from(&(program, stream.cloned(), EventId(0)));
         let own_publishes = from.take_while(|((sender, to, _), (_, sent))| {
-            *sender == program && to == stream && *sent + SHORTEST_TIMEOUT <= at
+            *sender == program && to.as_ref() == stream && *sent + SHORTEST_TIMEOUT <= at
         });
         own_publishes.map(|((.., event), (reply, _))| (Arc::clone(reply), *event)).collect()
     }
 
     /// Returns a program's publishes to all streams that may have timed out at this time.
     pub(super) fn all_overdue_at(&self, program: ProcId, at: Time) -> Vec<(Subject, EventId)> {
-        let from = self.0.iter_from(&(program, Arc::from(""), EventId(0)));
+        let from = self.0.iter_from(&(program, None, EventId(0)));
         let own_publishes = from.take_while(|((sender, ..), _)| *sender == program);
         let overdue = own_publishes.filter(|(_, (_, sent))| *sent + SHORTEST_TIMEOUT <= at);
         overdue.map(|((.., event), (reply, _))| (Arc::clone(reply), *event)).collect()

@@ -10,15 +10,17 @@ use crate::jetstream::stream::{MSG_ID, parse_fast_batch_reply};
 use crate::kernel::{EventId, ProcId, ProcState, Span, Time};
 use crate::nats::api::PubAck;
 use crate::nats::{Message, NO_RESPONDERS, Subject};
-use crate::world::World;
+use crate::world::{Event, World};
 
 use super::failovers::Failovers;
-use super::messages::{AckedPosition, MessageId, Messages, StreamKey, digest};
+use super::message_ids::{MessageIds, record_if_dropped};
+use super::messages::{AckedPosition, MessageId, Messages, digest};
 use super::outages::{Outages, Publisher};
 use super::placements::Placements;
 use super::programs::{OpenPublishes, SHORTEST_TIMEOUT, earliest_timeout};
+use super::request::last_note;
 use super::subjects::Subjects;
-use super::{APP_MSG_ID, HistoryPoint, PublishOutcome, TrackedMessage};
+use super::{HistoryPoint, PublishOutcome, StreamAddress, StreamKey, TrackedMessage};
 
 /// The time for which a client waits for an ack. Frames do not show when it gives up; this is the default of
 /// nats.go, nats-py and the simulated clients.
@@ -42,11 +44,12 @@ struct Attempt {
     message: Option<MessageId>,
     client: ProcId,
     client_name: Arc<str>,
-    /// The name of the stream that the publish is meant for.
-    stream: Arc<str>,
+    /// The stream that the publish is meant for; `None` if no stream has had its subject.
+    stream: Option<StreamKey>,
     sent: HistoryPoint,
-    /// The digest of its subject.
-    subject: u64,
+    subject: Subject,
+    /// Its `Nats-Msg-Id`.
+    msg_id: Option<Arc<str>>,
     /// The digest of its payload.
     payload: u64,
     /// The digest of its subject, headers and payload together.
@@ -68,7 +71,8 @@ struct Attempt {
 /// An answer to a publish.
 #[derive(Debug, Clone)]
 enum Answer {
-    Stream(Box<PubAck>),
+    /// An ack or an error, with the stream that has sent it if that is known.
+    Stream(Box<PubAck>, Option<StreamKey>),
     NoResponders,
 }
 
@@ -79,8 +83,7 @@ pub(super) struct Publishes {
     deadlines: CowMap<(Time, EventId), Correlation>,
     /// The answers on their way to clients, by the events that sent them.
     answers: CowMap<EventId, (Subject, Answer)>,
-    /// For each stream, the messages by their `Nats-Msg-Id`.
-    ids: BTreeMap<Arc<str>, CowMap<Arc<str>, MessageId>>,
+    ids: MessageIds,
     /// The messages that a client may try again, by their content.
     failed: CowMap<(ProcId, u64), MessageId>,
     /// The messages of open batches, which all get the answer to the last one.
@@ -88,7 +91,7 @@ pub(super) struct Publishes {
     /// The last publish of each client.
     last: BTreeMap<ProcId, AttemptKey>,
     /// For each client, the time and the subject of the last publish that got an ack, and the ack's time.
-    last_acks: BTreeMap<ProcId, ((Time, u64), Time)>,
+    last_acks: BTreeMap<ProcId, ((Time, Subject), Time)>,
     awaited: OpenPublishes,
     pub subjects: Subjects,
     pub outages: Outages,
@@ -96,7 +99,7 @@ pub(super) struct Publishes {
 
 impl Attempt {
     fn publisher(&self) -> Publisher {
-        Publisher { client: Arc::clone(&self.client_name), stream: Arc::clone(&self.stream) }
+        Publisher { client: Arc::clone(&self.client_name), stream: self.stream.clone() }
     }
 }
 
@@ -107,11 +110,6 @@ impl Correlation {
             .clone()
             .map_or_else(|| Self::Payload(digest(&[&message.payload])), Self::Reply)
     }
-}
-
-/// Returns the ID that the publisher has given a message, if any.
-fn message_id(message: &Message) -> Option<&str> {
-    message.header(MSG_ID).or_else(|| message.header(APP_MSG_ID)).filter(|id| !id.is_empty())
 }
 
 /// Returns the digest of a message's subject and headers, together with that of its payload.
@@ -133,13 +131,15 @@ impl Publishes {
         &mut self,
         world: &World,
         messages: &mut Messages,
+        failovers: &Failovers,
         client: ProcId,
         message: &Message,
     ) -> Option<MessageId> {
         let key = (client, content_digest(message, digest(&[&message.payload])));
         let stream = self.subjects.meant_stream(world.jetstream_of(client), &message.subject);
-        let ids = self.ids.get(&stream).zip(message_id(message));
-        if self.failed.get(&key).is_some() || ids.is_some_and(|(ids, id)| ids.get(id).is_some()) {
+        let stream = stream.filter(|it| self.subjects.has(it));
+        let known = self.ids.find(messages, failovers, stream.as_ref(), message);
+        if self.failed.get(&key).is_some() || known.is_some() {
             return None;
         }
         let new =
@@ -154,11 +154,12 @@ impl Publishes {
         &mut self,
         world: &World,
         messages: &mut Messages,
-        client: ProcId,
-        event: EventId,
+        failovers: &Failovers,
+        event: &Event,
         message: &Message,
         is_duplicate: bool,
     ) {
+        let (client, event) = (event.place, event.id);
         let jetstream = world.jetstream_of(client);
         let receiver = self.subjects.stream_for(jetstream, &message.subject);
         let is_for_stream = || {
@@ -167,14 +168,13 @@ impl Publishes {
         };
         let (stream, no_ack) = match receiver {
             // A request to a stream without acks is meant for another subscriber, unless it waits for an ack.
-            Some((stream, config)) => (Arc::clone(stream), config.no_ack && !is_for_stream()),
+            Some((stream, config)) => (Some(stream.clone()), config.no_ack && !is_for_stream()),
             None if is_for_stream() => {
                 (self.subjects.meant_stream(jetstream, &message.subject), false)
             }
             None => return,
         };
         let Some(slot) = world.sim().slots().get(client.0 as usize) else { return };
-        let subject = digest(&[message.subject.as_bytes()]);
         let payload = digest(&[&message.payload]);
         let fast = message.reply.as_deref().and_then(parse_fast_batch_reply);
         let batch = fast.map(|it| it.batch_id).or_else(|| message.header("Nats-Batch-Id"));
@@ -187,7 +187,8 @@ impl Publishes {
             client_name: Arc::clone(&slot.name),
             stream,
             sent: HistoryPoint::now(world),
-            subject,
+            subject: Arc::clone(&message.subject),
+            msg_id: message.header(MSG_ID).map(Arc::from),
             payload,
             content: content_digest(message, payload),
             batch: batch.map(|id| digest(&[id.as_bytes(), &client.0.to_le_bytes()])),
@@ -198,7 +199,7 @@ impl Publishes {
             repeated_as: None,
         };
         if fast.is_none_or(|it| it.is_stored) && commit != Some("eob") {
-            let id = self.identify(world, messages, &attempt, message, is_duplicate);
+            let id = self.identify(world, messages, failovers, &attempt, message, is_duplicate);
             attempt.message = Some(id);
             if let Some(batch) = attempt.batch {
                 self.batches.insert((batch, id), ());
@@ -210,7 +211,13 @@ impl Publishes {
             (world.program(client), &correlation, attempt.is_awaited)
         {
             deadline = deadline.max(earliest_timeout(program, world.now()).unwrap_or(deadline));
-            self.awaited.add(client, &attempt.stream, event, Arc::clone(reply), world.now());
+            self.awaited.add(
+                client,
+                attempt.stream.as_ref(),
+                event,
+                Arc::clone(reply),
+                world.now(),
+            );
         }
         self.deadlines.insert((deadline, event), correlation.clone());
         self.last.insert(client, (correlation.clone(), event));
@@ -222,19 +229,20 @@ impl Publishes {
         &mut self,
         world: &World,
         messages: &mut Messages,
+        failovers: &Failovers,
         attempt: &Attempt,
         message: &Message,
         is_duplicate: bool,
     ) -> MessageId {
         let last = self.last.get(&attempt.client).and_then(|key| self.attempts.get_mut(key));
         let last = last.filter(|last| last.content == attempt.content);
-        let msg_id = message_id(message);
+        // A deleted stream remembers no IDs.
+        let stream = attempt.stream.as_ref().filter(|it| self.subjects.has(it));
         let known = if is_duplicate {
             last.as_ref().and_then(|last| last.message)
         } else {
             let failed = self.failed.remove(&(attempt.client, attempt.content));
-            let ids = self.ids.get(&attempt.stream).zip(msg_id);
-            ids.and_then(|(ids, id)| ids.get(id).copied()).or(failed)
+            self.ids.find(messages, failovers, stream, message).or(failed)
         };
         let id = match known.filter(|id| messages.get(*id).is_some()) {
             Some(id) => {
@@ -249,7 +257,7 @@ impl Publishes {
                 let new = TrackedMessage::new(name, message, attempt.sent);
                 let id = messages.add(TrackedMessage { asks_for_ack: attempt.is_awaited, ..new });
                 // The timeout of a built-in client is known, and it does not retry before that.
-                if msg_id.is_none()
+                if !MessageIds::has_id(message)
                     && world.client(attempt.client).is_none()
                     && let Some(last) = last
                     && last.sent.at + SHORTEST_TIMEOUT <= attempt.sent.at
@@ -259,9 +267,7 @@ impl Publishes {
                 id
             }
         };
-        if let Some(msg_id) = msg_id {
-            self.ids.entry(Arc::clone(&attempt.stream)).or_default().insert(msg_id.into(), id);
-        }
+        self.ids.insert(stream, message, id);
         id
     }
 
@@ -299,16 +305,29 @@ impl Publishes {
     }
 
     /// Reads a message that a server sends to a client, in case it answers a publish.
-    pub(super) fn read_answer(&mut self, event: EventId, message: &Message) {
+    pub(super) fn read_answer(&mut self, world: &World, event: EventId, message: &Message) {
         if self.attempts_with(&Correlation::Reply(Arc::clone(&message.subject))).next().is_none() {
             return;
         }
         let answer = match (message.status(), PubAck::in_answer(message)) {
             (Some((NO_RESPONDERS, _)), _) => Answer::NoResponders,
-            (_, Some(ack)) => Answer::Stream(Box::new(ack)),
+            (_, Some(ack)) => {
+                let stream = self.sender_of(world, event, &ack);
+                Answer::Stream(Box::new(ack), stream)
+            }
             _ => return,
         };
         self.answers.insert(event, (Arc::clone(&message.subject), answer));
+    }
+
+    /// Returns the stream whose ack a server sends or passes on in an event. An ack has only a name, so the
+    /// JetStream is that of the first server in the ack's chain of hops.
+    fn sender_of(&self, world: &World, event: EventId, ack: &PubAck) -> Option<StreamKey> {
+        let (note, _) = last_note(world, event)?;
+        self.subjects.stream_at(&StreamAddress {
+            jetstream: world.jetstream_of(note.place),
+            name: ack.stream.as_str().into(),
+        })
     }
 
     /// Handles a frame that will never arrive.
@@ -337,24 +356,25 @@ impl Publishes {
             .0
             .clone();
         let attempt = self.attempts.remove(&key)?;
-        self.awaited.remove(client, &attempt.stream, key.1);
+        self.awaited.remove(client, attempt.stream.as_ref(), key.1);
         if attempt.is_shared && attempt.batch.is_none() {
             self.attempts.insert(key, Attempt { is_awaited: false, ..attempt.clone() });
         }
-        let Answer::Stream(ack) = answer else {
+        let Answer::Stream(ack, sender) = answer else {
             self.fail(messages, &attempt, PublishOutcome::Rejected("no responders".into()), moment);
             return None;
         };
         // A stream answers in order, so the program must have given up its earlier overdue publishes.
-        for (reply, event) in self.awaited.overdue_at(client, &attempt.stream, attempt.sent.at) {
+        for (reply, event) in
+            self.awaited.overdue_at(client, attempt.stream.as_ref(), attempt.sent.at)
+        {
             self.give_up(messages, placements, &(Correlation::Reply(reply), event), moment);
         }
-        self.outages.record_answer(attempt.publisher(), attempt.sent.at, moment.at);
-        // A promoted mirror answers in place of its origin, which may have another name.
-        for StreamKey { name: origin, .. } in
-            attempt.stored_in.iter().flat_map(|stream| failovers.origins_of(stream))
-        {
-            let publisher = Publisher { stream: Arc::clone(origin), ..attempt.publisher() };
+        // Another stream may answer in place of the one that failed: its successor, or a promoted mirror.
+        let origins = attempt.stored_in.iter().flat_map(|stream| failovers.origins_of(stream));
+        for stream in self.subjects.takers(&attempt.subject).chain(origins) {
+            let client = Arc::clone(&attempt.client_name);
+            let publisher = Publisher { client, stream: Some(stream.clone()) };
             self.outages.record_answer(publisher, attempt.sent.at, moment.at);
         }
         let ids = self.take_answered_messages(&attempt);
@@ -365,20 +385,23 @@ impl Publishes {
             }
             return None;
         }
-        self.last_acks.insert(client, ((attempt.sent.at, attempt.subject), moment.at));
+        self.last_acks.insert(client, ((attempt.sent.at, Arc::clone(&attempt.subject)), moment.at));
         self.failed.remove(&(client, attempt.content));
         let promises_sequence = attempt.batch.is_none() && !ack.duplicate && ack.val.is_none();
         let mut newly_acked = 0;
         for id in ids {
+            let is_dropped = ack.duplicate
+                && attempt.batch.is_none()
+                && sender.as_ref().zip(attempt.msg_id.as_ref()).is_some_and(|(stream, msg_id)| {
+                    record_if_dropped(messages, placements, id, stream, (msg_id, ack.seq), moment)
+                });
             messages.update(id, |message| {
                 newly_acked += u64::from(!message.is_acknowledged());
                 message.add_outcome(PublishOutcome::Acknowledged, moment);
-                message.is_deduplicated |= ack.duplicate;
-                if promises_sequence {
-                    let stream = ack.stream.as_str().into();
-                    let seq = ack.seq;
+                message.is_deduplicated |= ack.duplicate && !is_dropped;
+                if promises_sequence && let Some(stream) = sender.clone() {
                     message.acked_as =
-                        Some(AckedPosition { stream, seq, payload: attempt.payload });
+                        Some(AckedPosition { stream, seq: ack.seq, payload: attempt.payload });
                 }
             });
         }
@@ -439,7 +462,7 @@ impl Publishes {
             // A client that sends the chunks of an object at once waits as long as acks keep coming.
             let last_ack = self.last_acks.get(&attempt.client);
             let last_ack = last_ack.filter(|(burst, _)| {
-                !attempt.has_own_timeout && *burst == (attempt.sent.at, attempt.subject)
+                !attempt.has_own_timeout && burst.0 == attempt.sent.at && burst.1 == attempt.subject
             });
             match last_ack.map(|(_, acked)| *acked + ACK_TIMEOUT).filter(|later| *later > at) {
                 Some(later) => {
@@ -489,7 +512,7 @@ impl Publishes {
         moment: HistoryPoint,
     ) {
         let Some(attempt) = self.attempts.get_mut(key) else { return };
-        self.awaited.remove(attempt.client, &attempt.stream, key.1);
+        self.awaited.remove(attempt.client, attempt.stream.as_ref(), key.1);
         if !std::mem::take(&mut attempt.is_awaited) {
             if attempt.batch.is_none() {
                 self.attempts.remove(key);
@@ -510,22 +533,12 @@ impl Publishes {
         }
     }
 
-    /// Forgets the message IDs of a deleted stream: in a new one of the same name, they are new messages.
-    pub(super) fn on_stream_deleted(&mut self, stream: &str) {
-        // The IDs are kept by name, which a deleted mirror can share with its origin.
-        if !self.subjects.is_taken_by(stream) {
-            self.ids.remove(stream);
-        }
-    }
-
     /// Forgets the publishes of messages that are forgotten.
     pub(super) fn forget(&mut self, messages: &Messages) {
         let is_kept = |id: &MessageId| messages.get(*id).is_some();
         self.attempts.retain(|_, attempt| attempt.message.as_ref().is_none_or(is_kept));
         self.failed.retain(|_, id| is_kept(id));
         self.batches.retain(|(_, id), ()| is_kept(id));
-        for ids in self.ids.values_mut() {
-            ids.retain(|_, id| is_kept(id));
-        }
+        self.ids.forget(messages);
     }
 }

@@ -6,26 +6,26 @@ use std::sync::Arc;
 
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Stream;
-use crate::kernel::{EventId, ProcId, Span, Time};
+use crate::kernel::{EventId, ProcId, Span};
 use crate::nats::api::StreamSource;
 use crate::nats::protocol::ClientOp;
 use crate::server::Frame;
 use crate::world::{EventKind, World};
 
-use super::messages::{Messages, RemovalCause, StreamKey};
+use super::messages::{Messages, RemovalCause};
 use super::placements::Placements;
 use super::request::MAX_CAUSES;
-use super::{CopyLog, HistoryPoint};
+use super::{CopyLog, HistoryPoint, StreamAddress, StreamKey};
 
-/// The history of a stream, since it was last created.
+/// The history of a stream, which outlives it.
 #[derive(Debug, Clone, Default)]
 pub struct StreamLog {
-    /// The time of that creation.
-    pub created: Time,
     /// The moment at which its first replica was created.
     pub(crate) since: HistoryPoint,
     /// The event that has deleted it.
     pub deletion: Option<EventId>,
+    /// True if a later stream has its address. Its servers may have lost it, or missed its deletion.
+    pub is_replaced: bool,
     /// The number of messages that it has removed, by cause.
     pub removed: BTreeMap<RemovalCause, u64>,
     /// The last message that it has removed.
@@ -60,13 +60,21 @@ pub(super) struct StreamLogs {
 }
 
 impl StreamLog {
+    /// Returns whether the stream is neither deleted nor replaced.
+    pub const fn is_current(&self) -> bool {
+        self.deletion.is_none() && !self.is_replaced
+    }
+
     /// Returns the history of its mirror, or of one of its sources.
     pub fn copy(&self, source: &StreamSource) -> Option<&CopyLog> {
         self.copies.iter().find(|it| it.source == *source)
     }
 
     /// Returns the histories of its mirror or sources that have this origin.
-    pub(super) fn copies_of(&mut self, origin: &StreamKey) -> impl Iterator<Item = &mut CopyLog> {
+    pub(super) fn copies_of(
+        &mut self,
+        origin: &StreamAddress,
+    ) -> impl Iterator<Item = &mut CopyLog> {
         self.copies.iter_mut().filter(move |log| log.origin.as_ref() == Some(origin))
     }
 }
@@ -74,6 +82,19 @@ impl StreamLog {
 impl StreamLogs {
     pub(super) fn get(&self, stream: &StreamKey) -> Option<&StreamLog> {
         self.all.get(stream).map(Arc::as_ref)
+    }
+
+    /// Returns the streams that have had an address.
+    pub(super) fn at<'a>(
+        &'a self,
+        address: &StreamAddress,
+    ) -> impl DoubleEndedIterator<Item = (&'a StreamKey, &'a StreamLog)> + use<'a> {
+        address.entries(&self.all).map(|(key, log)| (key, &**log))
+    }
+
+    /// Returns the last stream that was created at an address. A wrong clock can give it the earliest time.
+    pub(super) fn latest(&self, address: &StreamAddress) -> Option<&StreamKey> {
+        self.at(address).rfind(|(_, log)| !log.is_replaced).map(|(key, _)| key)
     }
 
     pub(super) fn get_mut(&mut self, stream: &StreamKey) -> Option<&mut StreamLog> {
@@ -86,12 +107,12 @@ impl StreamLogs {
 
     /// Returns the histories of all mirrors and sources, each with the stream that gets the copies.
     pub(super) fn copies(&self) -> impl Iterator<Item = (&StreamKey, &CopyLog)> {
-        let existing = self.all.iter().filter(|(_, log)| log.deletion.is_none());
+        let existing = self.all.iter().filter(|(_, log)| log.is_current());
         existing.flat_map(|(key, log)| log.copies.iter().map(move |copy| (key, copy)))
     }
 
     /// Returns each stream that has a mirror or source, with the origin of that.
-    pub(super) fn feeds(&self) -> impl Iterator<Item = (&StreamKey, &StreamKey)> {
+    pub(super) fn feeds(&self) -> impl Iterator<Item = (&StreamKey, &StreamAddress)> {
         self.copies().filter_map(|(copy, log)| Some((copy, log.origin.as_ref()?)))
     }
 
@@ -107,6 +128,30 @@ impl StreamLogs {
         Some(log)
     }
 
+    /// Begins the log of a new stream, which takes over its address.
+    fn add(&mut self, key: &StreamKey, since: HistoryPoint) {
+        let address = key.address();
+        // A server that replays its log can be the first to create a stream that was replaced long ago.
+        let is_replaced =
+            self.at(&address).any(|(other, log)| log.is_current() && other.created > key.created);
+        if !is_replaced {
+            for (other, log) in Arc::make_mut(&mut self.all) {
+                if other.is_at(&address) {
+                    Arc::make_mut(log).is_replaced = true;
+                }
+                // Unlike a mirror, a source notices that its origin is another stream, and begins again.
+                if log.copies.iter().any(|copy| copy.origin.as_ref() == Some(&address)) {
+                    for source in Arc::make_mut(log).copies_of(&address).filter(|it| !it.is_mirror)
+                    {
+                        source.start = None;
+                    }
+                }
+            }
+        }
+        let log = StreamLog { since, is_replaced, ..StreamLog::default() };
+        Arc::make_mut(&mut self.all).insert(key.clone(), Arc::new(log));
+    }
+
     /// Reads a replica of a stream that was created, restored or updated.
     pub(super) fn read_config(
         &mut self,
@@ -116,22 +161,13 @@ impl StreamLogs {
         key: &StreamKey,
         stream: &Stream,
     ) {
-        let logs = Arc::make_mut(&mut self.all);
-        if logs.get(key).is_none_or(|log| log.created < stream.created()) {
-            let since = HistoryPoint::now(world);
-            let log = StreamLog { created: stream.created(), since, ..StreamLog::default() };
-            logs.insert(key.clone(), Arc::new(log));
-            // Unlike a mirror, a source notices that its origin is another stream, and begins again.
-            for copy in logs.values_mut().flat_map(|log| &mut Arc::make_mut(log).copies) {
-                if !copy.is_mirror && copy.origin.as_ref() == Some(key) {
-                    copy.start = None;
-                }
-            }
+        if !self.all.contains_key(key) {
+            self.add(key, HistoryPoint::now(world));
         }
         let config = stream.config();
         let sources = || config.mirror.iter().chain(&config.sources);
         self.has_copies |= sources().next().is_some();
-        let Some(log) = self.get_mut(key).filter(|log| log.created == stream.created()) else {
+        let Some(log) = self.get_mut(key).filter(|log| !log.is_replaced) else {
             return;
         };
         log.copies.retain(|copy| sources().any(|source| *source == copy.source));

@@ -8,7 +8,7 @@ use crate::nats::api::StreamConfig;
 use crate::nats::subject::matches;
 use crate::world::JetStreamId;
 
-use super::messages::StreamKey;
+use super::{StreamAddress, StreamKey};
 
 type Configs = Arc<BTreeMap<StreamKey, Arc<StreamConfig>>>;
 
@@ -22,18 +22,24 @@ pub(super) struct Subjects {
 }
 
 impl Subjects {
-    /// Records the configuration of a stream; `None` if it is deleted.
-    pub(super) fn set(&mut self, stream: StreamKey, config: Option<&Arc<StreamConfig>>) {
-        let streams = Arc::make_mut(&mut self.current);
-        let before = match config {
-            Some(config) => streams.insert(stream.clone(), Arc::clone(config)),
-            None => streams.remove(&stream),
-        };
-        if let Some(before) =
-            before.filter(|old| config.is_none_or(|new| new.subjects != old.subjects))
+    /// Records the configuration of the latest stream at an address. An earlier stream there is gone, even if
+    /// no server has said so.
+    pub(super) fn set(&mut self, stream: &StreamKey, config: &Arc<StreamConfig>) {
+        let earlier = stream.address().entries(&self.current).next();
+        if let Some((earlier, before)) = earlier
+            && (earlier != stream || before.subjects != config.subjects)
         {
-            Arc::make_mut(&mut self.former).insert(stream, before);
+            self.remove(&earlier.clone());
         }
+        Arc::make_mut(&mut self.current).insert(stream.clone(), Arc::clone(config));
+    }
+
+    /// Records that a stream no longer takes its subjects.
+    pub(super) fn remove(&mut self, stream: &StreamKey) {
+        let Some(config) = Arc::make_mut(&mut self.current).remove(stream) else { return };
+        let former = Arc::make_mut(&mut self.former);
+        former.retain(|key, _| !key.shares_address(stream));
+        former.insert(stream.clone(), config);
     }
 
     /// Returns whether a stream was created and not deleted.
@@ -41,17 +47,23 @@ impl Subjects {
         self.current.contains_key(stream)
     }
 
-    /// Returns whether a stream of this name takes publishes, in any JetStream.
-    pub(super) fn is_taken_by(&self, name: &str) -> bool {
-        self.current.iter().any(|(key, config)| *key.name == *name && !config.subjects.is_empty())
+    /// Returns the stream that has an address now.
+    pub(super) fn stream_at(&self, address: &StreamAddress) -> Option<StreamKey> {
+        address.entries(&self.current).next().map(|(stream, _)| stream.clone())
     }
 
-    /// Returns the name of the stream that a JetStream publish is meant for: the one that takes its subject,
-    /// or else one that took it. It is empty if there is none.
-    pub(super) fn meant_stream(&self, jetstream: JetStreamId, subject: &str) -> Arc<str> {
+    /// Returns the stream that a JetStream publish is meant for: the one that takes its subject, or else one
+    /// that took it.
+    pub(super) fn meant_stream(&self, jetstream: JetStreamId, subject: &str) -> Option<StreamKey> {
         let found = nearest(&self.current, jetstream, subject)
             .or_else(|| nearest(&self.former, jetstream, subject));
-        found.map(|(name, _)| Arc::clone(name)).unwrap_or_default()
+        found.map(|(stream, _)| stream.clone())
+    }
+
+    /// Returns all streams that take a subject, or took it.
+    pub(super) fn takers<'a>(&'a self, subject: &'a str) -> impl Iterator<Item = &'a StreamKey> {
+        let all = [&self.current, &self.former].into_iter();
+        all.flat_map(|streams| streams_matching(streams, subject)).map(|(stream, _)| stream)
     }
 
     /// Returns the stream that a subject belongs to; the one in this JetStream if there are several.
@@ -59,7 +71,7 @@ impl Subjects {
         &self,
         jetstream: JetStreamId,
         subject: &str,
-    ) -> Option<(&Arc<str>, &StreamConfig)> {
+    ) -> Option<(&StreamKey, &StreamConfig)> {
         nearest(&self.current, jetstream, subject)
     }
 
@@ -73,10 +85,10 @@ fn nearest<'a>(
     streams: &'a Configs,
     jetstream: JetStreamId,
     subject: &str,
-) -> Option<(&'a Arc<str>, &'a StreamConfig)> {
+) -> Option<(&'a StreamKey, &'a StreamConfig)> {
     let nearest =
         streams_matching(streams, subject).min_by_key(|(key, _)| key.jetstream != jetstream);
-    nearest.map(|(key, config)| (&key.name, &**config))
+    nearest.map(|(key, config)| (key, &**config))
 }
 
 /// Returns the streams that take a subject.

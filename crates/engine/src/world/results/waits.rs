@@ -44,7 +44,7 @@ impl Waits {
             receiver.filter(|(_, config)| message.reply.is_some() && !config.no_ack)
         {
             let publisher =
-                Publisher { client: world.name(program).into(), stream: Arc::clone(stream) };
+                Publisher { client: world.name(program).into(), stream: Some(stream.clone()) };
             self.publishing.insert(program, (publisher, world.now()));
         }
     }

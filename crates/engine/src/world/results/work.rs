@@ -1,12 +1,11 @@
 //! The work on a message: each time that a client has finished it, and each consumer that has given it up.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use crate::kernel::{ProcId, Span, Time};
 
-use super::messages::{ConsumerKey, first_repeated};
-use super::{HistoryPoint, StreamKey, TrackedMessage};
+use super::messages::first_repeated;
+use super::{ConsumerKey, HarmCause, HistoryPoint, TrackedMessage};
 
 /// The numbers of a consumer and of its lineage: the consumers that take over from each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,6 +20,8 @@ pub(super) struct Finish {
     pub consumer: ConsumerKey,
     /// The message's sequence in that consumer's stream.
     pub seq: u64,
+    /// True if the consumer had delivered the message before the delivery that this work belongs to.
+    pub is_redelivery: bool,
     /// `None` if the consumer has had no worker.
     pub membership: Option<Membership>,
     pub ack: AckState,
@@ -58,6 +59,19 @@ pub(super) struct Skip {
 }
 
 impl Finish {
+    /// Returns why the work of `first` was done again in this finish.
+    pub(super) fn cause_after(&self, first: &Self) -> HarmCause {
+        if self.seq != first.seq {
+            HarmCause::StoredTwice
+        } else if self.consumer != first.consumer {
+            HarmCause::NewConsumer
+        } else if self.is_redelivery || first.is_redelivery {
+            HarmCause::DeliveredAgain
+        } else {
+            HarmCause::Unspecified
+        }
+    }
+
     /// Returns whether the two are for different consumers of one lineage.
     fn repeats(&self, other: &Self) -> bool {
         let both = self.membership.zip(other.membership);
@@ -81,26 +95,27 @@ impl TrackedMessage {
         first_finishes.into_values().map(|at| at.since(self.published.at)).collect()
     }
 
-    /// Returns the consumers whose clients have finished it, each as its stream and its name.
-    pub fn done_by(&self) -> BTreeSet<(&StreamKey, &Arc<str>)> {
-        self.completions().map(|it| (&it.consumer.stream, &it.consumer.name)).collect()
+    /// Returns the consumers whose clients have finished it.
+    pub fn done_by(&self) -> BTreeSet<&ConsumerKey> {
+        self.completions().map(|it| &it.consumer).collect()
     }
 
-    /// Returns the first finish that repeats another for the same consumer. Crashes alone do not count: a
-    /// task on which every worker crashes is not done at all.
-    pub(super) fn second_finish(&self) -> Option<&Finish> {
+    /// Returns the first finish that was repeated for the same consumer or its successor, and the finish that
+    /// repeats it. Crashes alone do not count: a task on which every worker crashes is not done at all.
+    pub(super) fn second_finish(&self) -> Option<(&Finish, &Finish)> {
         first_repeated(self.finishes.iter(), |a, b| {
             let have_both_crashed = a.ack == AckState::Crashed && b.ack == AckState::Crashed;
-            a.consumer == b.consumer
+            a.consumer.shares_address(&b.consumer)
                 && a.replayed_by == b.replayed_by
                 && !a.repeats(b)
                 && !have_both_crashed
         })
     }
 
-    /// Returns how often the clients of a consumer have finished it; 0 if they have only crashed.
-    pub fn times_done(&self, stream: &StreamKey, consumer: &str) -> usize {
-        let is_wanted = |it: &&Finish| it.replayed_by.is_none() && it.consumer.is(stream, consumer);
+    /// Returns how often the clients of a consumer and its predecessors have finished it; 0 if they have only crashed.
+    pub fn times_done(&self, consumer: &ConsumerKey) -> usize {
+        let is_wanted =
+            |it: &&Finish| it.replayed_by.is_none() && it.consumer.shares_address(consumer);
         if !self.completions().any(|it| is_wanted(&it)) {
             return 0;
         }
@@ -109,24 +124,24 @@ impl TrackedMessage {
 
     /// Returns the first finish by the clients of a second consumer of a lineage.
     pub(super) fn repeated_finish(&self) -> Option<&Finish> {
-        first_repeated(self.completions(), Finish::repeats)
+        Some(first_repeated(self.completions(), Finish::repeats)?.1)
     }
 
     /// Returns whether the clients of a consumer have finished it after those of its predecessor.
-    pub fn is_repeated_by(&self, stream: &StreamKey, consumer: &str) -> bool {
-        self.repeated_finish().is_some_and(|it| it.consumer.is(stream, consumer))
+    pub fn is_repeated_by(&self, consumer: &ConsumerKey) -> bool {
+        self.repeated_finish().is_some_and(|it| it.consumer == *consumer)
     }
 
     /// Returns whether a consumer has started after it, although its predecessor had not got it done.
-    pub fn is_skipped_by(&self, stream: &StreamKey, consumer: &str) -> bool {
-        self.skipped.as_ref().is_some_and(|it| it.consumer.is(stream, consumer))
+    pub fn is_skipped_by(&self, consumer: &ConsumerKey) -> bool {
+        self.skipped.as_ref().is_some_and(|it| it.consumer == *consumer)
     }
 
     /// Returns the give-ups of the consumers whose clients have not finished it after all.
     pub(super) fn unfinished_give_ups(&self) -> impl Iterator<Item = &GiveUp> {
         self.give_ups
             .iter()
-            .filter(|it| self.completions().all(|done| done.consumer != it.consumer))
+            .filter(|it| self.completions().all(|done| !done.consumer.shares_address(&it.consumer)))
     }
 
     /// Records that a consumer has passed over it, unless it or another of its lineage got it done.

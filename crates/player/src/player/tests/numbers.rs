@@ -56,7 +56,9 @@ fn publishes_count_while_no_stream_has_their_subject() {
     let results = world.results();
     let [outage] = results.periods(Downtime::FailedPublishes) else { panic!("not one outage") };
     assert!(
-        outage.is_over && outage.length() > Span::secs(19) && &*outage.stream == "ORDERS",
+        outage.is_over
+            && outage.length() > Span::secs(19)
+            && outage.stream.as_ref().is_some_and(|it| &*it.name == "ORDERS"),
         "{outage:?}"
     );
     assert_eq!(results.periods(Downtime::NoLeader), []);
@@ -79,8 +81,7 @@ fn a_stream_is_without_a_leader_from_the_moment_that_its_leader_is_cut_off() {
         type_lines(&mut world, &["fault heal all"]);
         pass(&mut world, 30);
         let results = world.results();
-        let gap =
-            results.periods(Downtime::NoLeader).iter().find(|gap| &*gap.stream == "S").unwrap();
+        let gap = results.periods(Downtime::NoLeader).iter().find(|gap| gap.name() == "S").unwrap();
         assert_eq!((gap.from.at, gap.is_over), (cut_at, true));
         assert!((Span::secs(2)..Span::secs(15)).contains(&gap.length()), "{gap:?}");
     }
@@ -96,7 +97,7 @@ fn a_stream_is_without_a_leader_once_its_followers_are_lame_ducks() {
     }
     pass(&mut world, 4);
     let results = world.results();
-    let gap = results.periods(Downtime::NoLeader).iter().find(|gap| &*gap.stream == "S").unwrap();
+    let gap = results.periods(Downtime::NoLeader).iter().find(|gap| gap.name() == "S").unwrap();
     assert!(gap.length() > Span::secs(3) && !gap.is_over, "{gap:?}");
 }
 

@@ -40,7 +40,7 @@ impl Truth<'_> {
         let is_done_late = deliveries
             .is_some_and(|it| it.given_up_at.is_some() && it.end.is_none())
             && !consumer.has_given_up(seq)
-            && tracked.is_some_and(|it| it.times_done(&key, &log.name) > 0);
+            && tracked.is_some_and(|it| it.times_done(&log.key) > 0);
         let was_answered_in_time = answer.is_some()
             && deliveries.zip(removal).is_some_and(|(last, removal)| {
                 last.event < removal.event
@@ -72,7 +72,7 @@ impl Truth<'_> {
             _ if deliveries.is_some() => false,
             MarkState::FilteredOut => !matches,
             MarkState::BeforeStart => {
-                seq < consumer.start() || removal.is_some_and(|it| it.moment.at <= log.created)
+                seq < consumer.start() || removal.is_some_and(|it| it.moment.at <= log.key.created)
             }
             MarkState::Missed => matches && seq >= consumer.start(),
         }
@@ -137,7 +137,7 @@ pub(super) fn check_lanes(
             None if has_count => continue,
             None => return Err(format!("{} has no lane", view.name)),
         };
-        let log = world.consumer_log(stream.key(), view.name).unwrap();
+        let log = world.consumer_log(&view.key()).unwrap();
         let truth = Truth { world, stream, consumer, log };
         if let Some(mark) = lane.marks.iter().find(|mark| !truth.is_true(mark)) {
             return Err(format!("{} has the mark {mark:?}", view.name));

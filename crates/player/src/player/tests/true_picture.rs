@@ -73,13 +73,12 @@ fn check_cells(
 /// Returns whether a stream is a mirror that has missed a harmed message of its origin.
 fn is_missed_by(world: &World, view: &StreamView<'_>, seq: u64) -> bool {
     let Some(mirror) = view.mirror() else { return false };
-    let created = world.stream_log(&view.key()).map(|log| log.created);
     world.streams().iter().any(|origin| {
         let message = world.tracked_at(&origin.key(), seq, Time::MAX);
         let mut misses = message.into_iter().flat_map(|(_, message)| &message.missed);
         **origin.name == *mirror.name
             && world.harm_in(&origin.key()).at(seq).is_some()
-            && misses.any(|it| it.copy == view.key() && Some(it.copy_created) == created)
+            && misses.any(|it| it.copy == view.key())
     })
 }
 

@@ -7,7 +7,7 @@ use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::client::{API_TIMEOUT, Call, CallOutcome, Draft};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::bucket::SubjectKind;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_engine::world::{ClusterId, ConsumerView, Obstacle, Outage, SourcingView, World};
 use windtunnel_lesson::status_table::{RequestKind, StatusCell};
 use windtunnel_query::outages::availability::probes::{self, stream_label};
@@ -20,7 +20,7 @@ pub(super) struct Service {
     /// The name of its stream, consumer or region.
     pub(super) name: String,
     /// The key of its stream, and the name as `REGION/STREAM`, if it has a stream.
-    pub(super) stream: Option<(StreamKey, String)>,
+    pub(super) stream: Option<(StreamAddress, String)>,
     pub(super) check: Check,
 }
 
@@ -40,9 +40,9 @@ pub(super) enum Check {
     /// The test's client in a region makes a real call. It is local if the stream is in that region.
     Call { from: String, is_local: bool, cell: StatusCell },
     /// A stream is in contact with all its origins.
-    Feed(StreamKey),
+    Feed(StreamAddress),
     /// A consumer has a leader with a quorum.
-    Consumer(StreamKey, Arc<str>),
+    Consumer(StreamAddress, Arc<str>),
     /// A server of a region has a meta leader, or needs none.
     Meta(ClusterId),
 }
@@ -69,7 +69,7 @@ pub(super) fn list(world: &World, testers: &[String]) -> Vec<Service> {
             services.push(Service {
                 kind,
                 name: name.to_owned(),
-                stream: Some((stream.key(), path.clone())),
+                stream: Some((stream.address(), path.clone())),
                 check,
             });
         };
@@ -84,11 +84,11 @@ pub(super) fn list(world: &World, testers: &[String]) -> Vec<Service> {
             }
         }
         if stream.origins().next().is_some() {
-            add(ServiceKind::Copy, &name, Check::Feed(stream.key()));
+            add(ServiceKind::Copy, &name, Check::Feed(stream.address()));
         }
         for consumer in &consumers {
             if (consumer.jetstream, consumer.stream) == (stream.jetstream, stream.name) {
-                let check = Check::Consumer(stream.key(), Arc::clone(consumer.name));
+                let check = Check::Consumer(stream.address(), Arc::clone(consumer.name));
                 add(ServiceKind::Consumer, &format!("{} of {name}", consumer.name), check);
             }
         }
@@ -112,7 +112,7 @@ impl Check {
         };
         match self {
             Self::Call { cell, .. } => answer(world, sourcings, cell),
-            Self::Feed(key) => match world.stream_by_key(key) {
+            Self::Feed(key) => match world.stream_at(key) {
                 Some(copy) => feed(world, sourcings, &copy, copy.origins()),
                 None => Availability::Fails.into(),
             },

@@ -65,7 +65,7 @@ pub(super) fn interruption(run: &SettledRun, _: &RowSubject) -> Option<String> {
     let gap = gaps.find(|gap| {
         gap.stream == outage.stream && gap.from.at <= outage.to && outage.from.at <= gap.to
     })?;
-    Some(format!("{} has no working leader at that time, so it cannot store anything.", gap.stream))
+    Some(format!("{} has no working leader at that time, so it cannot store anything.", gap.name()))
 }
 
 /// Explains the longest time until a message was processed, if that message was sent or delivered again.
@@ -86,7 +86,7 @@ pub(super) fn repetition(run: &SettledRun, _: &RowSubject) -> Option<String> {
 pub(super) fn retention(run: &SettledRun, subject: &RowSubject) -> Option<String> {
     let RowSubject::Stream(key) = subject else { return None };
     let mut removed = 0;
-    for (cause, number) in &run.world.stream_log(key)?.removed {
+    for (cause, number) in &run.world.stream_log(run.world.latest_stream(key)?)?.removed {
         if matches!(cause, RemovalCause::Dequeued | RemovalCause::Unneeded) {
             removed += number;
         }
@@ -100,7 +100,7 @@ pub(super) fn retention(run: &SettledRun, subject: &RowSubject) -> Option<String
 /// Says why a stream has no leader.
 pub(super) fn stopped_stream(run: &SettledRun, subject: &RowSubject) -> Option<String> {
     let RowSubject::Stream(key) = subject else { return None };
-    let stream = run.world.stream_by_key(key)?;
+    let stream = run.world.stream_at(key)?;
     Some(match run.world.stream_outage(&stream)? {
         Outage::NoQuorum { servers: 1, .. } => "Its only server is not running.".to_owned(),
         Outage::NoQuorum { servers, absent, .. } => {

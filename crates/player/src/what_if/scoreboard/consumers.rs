@@ -1,8 +1,7 @@
 //! The rows that count the messages of each consumer.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
-use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, Deliveries};
 use windtunnel_text::grouped;
 
@@ -15,8 +14,11 @@ use crate::what_if::settled::SettledRun;
 pub(super) fn done(run: &SettledRun) -> Readings {
     let consumers = run.world.consumers();
     let all = consumers.iter().map(|view| (RowSubject::consumer(view), 0));
-    let finishes = run.messages().flat_map(|message| message.done_by()).map(|(stream, name)| {
-        (RowSubject::Consumer { stream: stream.clone(), name: Arc::clone(name) }, 1)
+    let finishes = run.messages().flat_map(|message| {
+        // A consumer and its successor share a row, and a message counts once in that row.
+        let rows: BTreeSet<_> =
+            message.done_by().into_iter().map(RowSubject::for_consumer).collect();
+        rows.into_iter().map(|row| (row, 1))
     });
     let mut readings = sums(all.chain(finishes));
     if run.has_forgotten_messages() {
@@ -45,10 +47,10 @@ pub(super) fn unprocessed(run: &SettledRun) -> u64 {
 
 /// Returns the number of redelivered messages, and the highest delivery count if that exceeds two.
 pub(super) fn redelivered(run: &SettledRun) -> Readings {
-    read_logs(run, |stream, log| {
+    read_logs(run, |log| {
         let messages = count_in(log, |deliveries| deliveries.count > 1);
         // As on the stage, a delivery counts before it has left the server.
-        let view = run.world.consumer(stream.cluster, stream.name, &log.name);
+        let view = run.world.consumer_by_key(&log.key);
         let pending = view.iter().flat_map(unacked);
         match log.deliveries_from(0).map(|(_, it)| it.count).chain(pending).max() {
             Some(most @ 3..) if !matches!(messages, RowValue::AtLeast(_)) => {
@@ -65,9 +67,7 @@ pub(super) fn crashes(run: &SettledRun) -> Readings {
 }
 
 pub(super) fn terminated(run: &SettledRun) -> Readings {
-    read_logs(run, |_, log| {
-        count_in(log, |deliveries| deliveries.end.is_some_and(|end| end.is_term))
-    })
+    read_logs(run, |log| count_in(log, |deliveries| deliveries.end.is_some_and(|end| end.is_term)))
 }
 
 /// Counts the consumer's messages whose deliveries satisfy `is_wanted`. If the log has forgotten old
@@ -78,16 +78,11 @@ fn count_in(log: &ConsumerLog, is_wanted: impl Fn(&Deliveries) -> bool) -> RowVa
 }
 
 /// Returns a value for each consumer.
-fn read_logs(
-    run: &SettledRun,
-    value: impl Fn(&StreamView<'_>, &ConsumerLog) -> RowValue,
-) -> Readings {
+fn read_logs(run: &SettledRun, value: impl Fn(&ConsumerLog) -> RowValue) -> Readings {
     let mut readings = Readings::new();
     for stream in &run.world.streams() {
         for log in run.world.consumer_logs(&stream.key()) {
-            let name = Arc::clone(&log.name);
-            readings
-                .insert(RowSubject::Consumer { stream: stream.key(), name }, value(stream, log));
+            readings.insert(RowSubject::for_consumer(&log.key), value(log));
         }
     }
     readings

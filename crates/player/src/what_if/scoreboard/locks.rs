@@ -7,7 +7,9 @@ use windtunnel_engine::client::Behaviour;
 use windtunnel_engine::client::app_config::Job;
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{HistoryPoint, PublishOutcome, StreamKey, TrackedMessage};
+use windtunnel_engine::world::results::{
+    HistoryPoint, PublishOutcome, StreamAddress, TrackedMessage,
+};
 
 use super::reading::{Measured, Readings, RowSubject, RowValue, sums};
 use super::times::WAIT_RESOLUTION;
@@ -20,7 +22,7 @@ pub(super) const NO_TAKEOVER: &str = "no takeover";
 #[derive(Debug)]
 pub(super) struct Lock {
     /// The stream of its bucket.
-    pub(super) stream: StreamKey,
+    pub(super) stream: StreamAddress,
     first_owner: Arc<str>,
     last_owner: Arc<str>,
     /// The times of the last write of the first owner, and of the first write of the next.
@@ -42,10 +44,10 @@ struct UnnoticedLoss<'a> {
 
 /// Returns the locks that someone has owned.
 pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
-    let mut by_key: BTreeMap<(&StreamKey, &str), Vec<Write<'_>>> = BTreeMap::new();
+    let mut by_key: BTreeMap<(StreamAddress, &str), Vec<Write<'_>>> = BTreeMap::new();
     for write in writes(run).into_iter().filter(|write| write.message.is_acknowledged()) {
         if let Some(place) = write.message.originals().next() {
-            by_key.entry((&place.stream, &place.subject)).or_default().push(write);
+            by_key.entry((place.stream.address(), &place.subject)).or_default().push(write);
         }
     }
     let mut locks = Vec::new();
@@ -53,7 +55,7 @@ pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
         let Some((first, last)) = writes.first().zip(writes.last()) else { continue };
         let handover = writes.iter().zip(&writes[1..]).find(|(old, new)| old.app != new.app);
         locks.push(Lock {
-            stream: stream.clone(),
+            stream,
             first_owner: Arc::clone(first.app),
             last_owner: Arc::clone(last.app),
             takeover: handover

@@ -1,12 +1,12 @@
 //! The rows that count messages by stream. If rows have the label of a count in *Results*, they add up to
-//! that count, except that a missed message counts once for each copy that missed it.
+//! that count, except that a message counts once for each stream in which it was harmed, as in the badges.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
 use windtunnel_engine::world::results::{
-    Count, HistoryPoint, PublishOutcome, RemovalCause, StreamKey, TrackedMessage,
+    Count, HistoryPoint, PublishOutcome, RemovalCause, StreamAddress, TrackedMessage,
 };
 use windtunnel_engine::world::{StreamView, World};
 
@@ -17,25 +17,18 @@ use crate::what_if::settled::SettledRun;
 /// Splits one count of the results by stream. A message goes under `Subject::Run` if its stream is unknown,
 /// or if the count is about a failover, which concerns two streams.
 pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
-    let mut parts: Vec<(StreamKey, u64)> = Vec::new();
-    if count == Count::Missed {
-        // The stage marks a miss at the origin, but the row names the stream that lacks the message.
-        for entry in run.results.entries(count) {
-            let copies: BTreeSet<_> =
-                entry.message.counted_misses().map(|miss| &miss.copy).collect();
-            parts.extend(copies.into_iter().map(|copy| (copy.clone(), 1)));
-        }
-    } else if Count::HARM.contains(&count)
+    let mut parts: Vec<(StreamAddress, u64)> = Vec::new();
+    if Count::HARM.contains(&count)
         && !Count::FAILOVER.contains(&count)
         && !matches!(count, Count::Lost | Count::LostButCopied)
     {
         let harmed = run.world.harmed_streams();
-        parts.extend(harmed.map(|(stream, harm)| (stream.clone(), harm.count(count))));
+        parts.extend(harmed.map(|(stream, harm)| (stream.address(), harm.affected(count))));
     } else if !Count::FAILOVER.contains(&count) {
         let mut targets = BTreeMap::new();
         for message in run.results.entries(count).map(|entry| entry.message) {
             let stream = match message.originals().next() {
-                Some(place) => Some(place.stream.clone()),
+                Some(place) => Some(place.stream.address()),
                 None => targets
                     .entry((&message.client, &message.subject))
                     .or_insert_with(|| target(&run.world, message))
@@ -81,7 +74,7 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
 
 /// Returns the stream that an unstored message was meant for, judging by its subject. Returns `None` if no
 /// stream matches, or a failover has made the answer ambiguous.
-fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
+fn target(world: &World, message: &TrackedMessage) -> Option<StreamAddress> {
     let jetstream = world.jetstream_of(world.process(message.client.as_ref()?)?);
     let streams = world.streams();
     let has_stored_subject = |stream: &&StreamView<'_>| {
@@ -98,7 +91,7 @@ fn target(world: &World, message: &TrackedMessage) -> Option<StreamKey> {
         subjects.any(|filter| matches(filter, &message.subject))
     });
     // A subject can also reach a stream in another domain.
-    with_subject.min_by_key(|stream| stream.jetstream != jetstream).map(|stream| stream.key())
+    with_subject.min_by_key(|stream| stream.jetstream != jetstream).map(|stream| stream.address())
 }
 
 /// Leaves out the buckets that serve as locks. An elector writes on each turn, and the write is rejected
@@ -133,7 +126,7 @@ pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {
     for stream in run.world.streams().iter().map(|stream| stream.key()) {
         for (cause, number) in run.world.stream_log(&stream).iter().flat_map(|log| &log.removed) {
             if matches!(cause, RemovalCause::Limit(_)) {
-                removals.push((RowSubject::Stream(stream.clone()), *number));
+                removals.push((RowSubject::Stream(stream.address()), *number));
             }
         }
     }
@@ -143,7 +136,7 @@ pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {
 pub(super) fn held(run: &SettledRun) -> Readings {
     let streams = run.world.streams();
     let held = streams.iter().filter_map(|stream| {
-        Some((RowSubject::Stream(stream.key()), stream.best()?.stream.store().len()))
+        Some((RowSubject::Stream(stream.address()), stream.best()?.stream.store().len()))
     });
     without_stores(without_locks(run, sums(held)))
 }
@@ -154,7 +147,7 @@ pub(super) fn orphaned_chunks(run: &SettledRun) -> Readings {
     for stream in run.world.streams().iter().filter(|stream| stream.name.starts_with("OBJ_")) {
         let Some(replica) = stream.best() else { continue };
         for upload in ObjectStore::whole(replica.stream).orphans {
-            uploads.push((RowSubject::Stream(stream.key()), upload.chunks.len() as u64));
+            uploads.push((RowSubject::Stream(stream.address()), upload.chunks.len() as u64));
         }
     }
     sums(uploads)

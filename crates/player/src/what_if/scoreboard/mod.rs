@@ -22,7 +22,7 @@ mod wording;
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 
 use super::settled::SettledRun;
 use names::Names;
@@ -74,7 +74,7 @@ pub struct NewDamage {
     /// The number by which it has grown for each stream or app. The name is missing where it is clear.
     pub parts: Vec<(Option<String>, u64)>,
     /// The stream that has the most of it, if that is known.
-    pub(super) worst_stream: Option<StreamKey>,
+    pub(super) worst_stream: Option<StreamAddress>,
 }
 
 impl Scoreboard {

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::StreamAddress;
 
 use super::reading::RowSubject;
 
 /// The names of the things in two runs.
 pub(super) struct Names<'a> {
     worlds: [&'a World; 2],
-    streams: BTreeSet<StreamKey>,
+    streams: BTreeSet<StreamAddress>,
     consumers: BTreeSet<RowSubject>,
 }
 
@@ -20,7 +20,7 @@ impl<'a> Names<'a> {
     pub(super) fn new(worlds: [&'a World; 2]) -> Self {
         let mut names = Self { worlds, streams: BTreeSet::new(), consumers: BTreeSet::new() };
         for world in worlds {
-            names.streams.extend(world.streams().iter().map(|stream| stream.key()));
+            names.streams.extend(world.streams().iter().map(|stream| stream.address()));
             for consumer in world.consumers().iter().filter(|it| it.serves().is_none()) {
                 names.consumers.insert(RowSubject::consumer(consumer));
             }
@@ -64,7 +64,7 @@ impl<'a> Names<'a> {
         }
     }
 
-    fn stream(&self, key: &StreamKey) -> Option<String> {
+    fn stream(&self, key: &StreamAddress) -> Option<String> {
         if self.streams.iter().eq([key]) {
             return None;
         }
@@ -72,7 +72,7 @@ impl<'a> Names<'a> {
         if topology.clusters.len() == 1 {
             return Some(key.name.to_string());
         }
-        let view = self.worlds.iter().find_map(|world| world.stream_by_key(key));
+        let view = self.worlds.iter().find_map(|world| world.stream_at(key));
         let cluster = view.map_or(key.jetstream.first_cluster(), |view| view.cluster);
         Some(match topology.cluster(cluster) {
             Some(cluster) => format!("{} in {}", key.name, cluster.name),

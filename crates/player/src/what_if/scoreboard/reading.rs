@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::{ConsumerKey, StreamAddress};
 use windtunnel_engine::world::{ConsumerView, World};
 use windtunnel_query::Entity;
 use windtunnel_query::format::spoken;
@@ -13,12 +13,13 @@ use windtunnel_text::grouped;
 /// The values of a row in one run.
 pub(super) type Readings = BTreeMap<RowSubject, RowValue>;
 
-/// The thing that a value is about. It is the same in both runs.
+/// The thing that a value is about. It is the same in both runs, which may create a stream at different
+/// times, so a row stands for an address.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RowSubject {
-    Stream(StreamKey),
+    Stream(StreamAddress),
     Consumer {
-        stream: StreamKey,
+        stream: StreamAddress,
         name: Arc<str>,
     },
     App(Arc<str>),
@@ -62,19 +63,22 @@ pub(super) struct Measured {
 
 impl RowSubject {
     pub(super) fn consumer(view: &ConsumerView<'_>) -> Self {
-        let stream = StreamKey { jetstream: view.jetstream, name: Arc::clone(view.stream) };
-        Self::Consumer { stream, name: Arc::clone(view.name) }
+        Self::for_consumer(&view.key())
+    }
+
+    pub(super) fn for_consumer(key: &ConsumerKey) -> Self {
+        Self::Consumer { stream: key.stream.address(), name: Arc::clone(&key.name) }
     }
 
     /// Returns the thing on the stage, if a world has it.
     pub(super) fn entity(&self, world: &World) -> Option<Entity> {
         match self {
             Self::Stream(key) => {
-                let cluster = world.stream_by_key(key)?.cluster;
+                let cluster = world.stream_at(key)?.cluster;
                 Some(Entity::Stream { cluster, name: Arc::clone(&key.name) })
             }
             Self::Consumer { stream, name } => {
-                let cluster = world.stream_by_key(stream)?.cluster;
+                let cluster = world.stream_at(stream)?.cluster;
                 world.consumer(cluster, &stream.name, name)?;
                 Some(Entity::consumer(cluster, &stream.name, name))
             }

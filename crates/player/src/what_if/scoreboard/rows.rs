@@ -247,6 +247,7 @@ pub(super) static ROWS: &[Row] = &[
     // Damage.
     results!(damage, Lost).counting(Rank::Loss, "{is} lost"),
     results!(damage, LostButCopied).counting(Rank::Loss, "survive{s} only in a copy"),
+    results!(damage, DroppedAsDuplicate).counting(Rank::Loss, "{is} confirmed but not stored"),
     results!(damage, RemovedUnread).counting(Rank::Loss, "{is} removed before being read"),
     results!(damage, Undone).counting(Rank::Loss, "{is} removed before being processed"),
     results!(damage, Missed).counting(Rank::Loss, "{is} missing from a copy"),

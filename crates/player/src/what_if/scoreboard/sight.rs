@@ -75,7 +75,11 @@ fn during_own_outage(runs: [&SettledRun; 2], worse: usize) -> Option<Sight> {
         let (at, _) = ends[1 - worse];
         if other_gaps.iter().all(|other| !(other.from.at..=other.to).contains(&at)) {
             let words = DURING_OUTAGE.to_owned();
-            return Some(Sight { words, ends, leaderless: Some(Arc::clone(&gap.stream)) });
+            return Some(Sight {
+                words,
+                ends,
+                leaderless: gap.stream.as_ref().map(|it| Arc::clone(&it.name)),
+            });
         }
     }
     None

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::results::{Count, Downtime, HistoryPoint, StreamKey};
+use windtunnel_engine::world::results::{Count, Downtime, HistoryPoint};
 
 use super::reading::{Measured, Readings, RowSubject, RowValue, flags};
 use crate::what_if::settled::SettledRun;
@@ -41,10 +41,7 @@ fn longest_outage(run: &SettledRun, measure: Downtime) -> Readings {
             let has_others = run.messages().any(|message| message.client.as_ref() != Some(app));
             has_others.then(|| RowSubject::App(Arc::clone(app)))
         }
-        None => {
-            let name = Arc::clone(&period.stream);
-            Some(RowSubject::Stream(StreamKey { jetstream: period.jetstream?, name }))
-        }
+        None => Some(RowSubject::Stream(period.stream.as_ref()?.address())),
     });
     let time = Measured {
         length: run.results.longest(measure),

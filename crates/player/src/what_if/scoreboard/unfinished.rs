@@ -6,7 +6,7 @@ use windtunnel_engine::client::{Activity, Behaviour};
 use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::nats::api::AckPolicy;
 use windtunnel_engine::world::forecast::Unfinished;
-use windtunnel_engine::world::results::StreamKey;
+use windtunnel_engine::world::results::{StreamAddress, StreamKey, StreamLog};
 use windtunnel_engine::world::{ClusterId, ConsumerView, World};
 
 use super::reading::{Readings, RowSubject, flags, sums};
@@ -25,10 +25,10 @@ pub(super) fn gone_streams(run: &SettledRun) -> Readings {
     let places = run.messages().flat_map(|message| &message.placements);
     let mut streams: BTreeSet<&StreamKey> = places.map(|place| &place.stream).collect();
     streams.retain(|stream| {
-        run.world.stream_log(stream).is_some_and(|log| log.deletion.is_none())
+        run.world.stream_log(stream).is_some_and(StreamLog::is_current)
             && run.world.stream_by_key(stream).is_none()
     });
-    flags(streams.into_iter().cloned().map(RowSubject::Stream))
+    flags(streams.into_iter().map(|stream| RowSubject::Stream(stream.address())))
 }
 
 /// Returns the streams that have no running leader with a majority.
@@ -155,5 +155,5 @@ fn app(world: &World, process: ProcId) -> RowSubject {
 
 fn stream(world: &World, cluster: ClusterId, name: &str) -> RowSubject {
     let jetstream = world.topology().jetstream_of(cluster);
-    RowSubject::Stream(StreamKey { jetstream, name: name.into() })
+    RowSubject::Stream(StreamAddress { jetstream, name: name.into() })
 }

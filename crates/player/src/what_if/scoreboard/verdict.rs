@@ -289,7 +289,7 @@ fn marked_entity(finding: &Finding, runs: [&SettledRun; 2], run: usize) -> Optio
         return Some(harmed_stream(world, &harm.kind.stream));
     }
     match &world.streams()[..] {
-        [only] => RowSubject::Stream(only.key()).entity(world),
+        [only] => RowSubject::Stream(only.address()).entity(world),
         _ => None,
     }
 }

@@ -8,7 +8,7 @@ use windtunnel_engine::client::Activity;
 use windtunnel_engine::kernel::block_on;
 use windtunnel_engine::world::Outage;
 use windtunnel_engine::world::bucket::ObjectStore;
-use windtunnel_engine::world::results::{Downtime, RemovalCause, TrackedMessage};
+use windtunnel_engine::world::results::{ConsumerKey, Downtime, RemovalCause, TrackedMessage};
 use windtunnel_query::format::spoken;
 use windtunnel_what_if::{Repeat, Script, failed_requests};
 
@@ -76,11 +76,13 @@ fn recount(words: &str, run: &SettledRun) -> Option<String> {
         () if has("slowest") => time(messages().flat_map(TrackedMessage::waits).max()),
         () if has(" finishes ") => {
             let is_named = |name: &str| words.starts_with(&format!("The consumer {name} "));
-            let finishes = messages().flat_map(|it| it.done_by()).filter(|(stream, name)| {
-                let cluster = world.topology().cluster(stream.jetstream.first_cluster());
-                let is_there = cluster.is_some_and(|it| !has(" in ") || has(&it.name));
-                is_named(name) && is_there
-            });
+            let finishes = messages().flat_map(|it| it.done_by()).filter(
+                |ConsumerKey { stream, name, .. }| {
+                    let cluster = world.topology().cluster(stream.jetstream.first_cluster());
+                    let is_there = cluster.is_some_and(|it| !has(" in ") || has(&it.name));
+                    is_named(name) && is_there
+                },
+            );
             finishes.count().to_string()
         }
         () if has(" processed,") => {

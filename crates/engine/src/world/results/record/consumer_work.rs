@@ -6,12 +6,12 @@ use std::sync::Arc;
 use crate::client::{self, Answer};
 use crate::jetstream::consumer::DeliveryKind;
 use crate::jetstream::store::StoredId;
-use crate::kernel::{ProcId, Time};
-use crate::server::ConsumerNote;
-use crate::world::World;
-use crate::world::results::messages::ConsumerKey;
+use crate::kernel::{EventId, ProcId, Time};
+use crate::server::{self, ConsumerNote};
+use crate::world::results::request::MAX_CAUSES;
 use crate::world::results::work::{AckState, Finish, GiveUp};
-use crate::world::results::{ConsumerLog, FinishedTask, HistoryPoint, StreamKey};
+use crate::world::results::{ConsumerKey, ConsumerLog, FinishedTask, HistoryPoint, StreamKey};
+use crate::world::{EventKind, Note, World};
 
 use super::Record;
 
@@ -31,8 +31,9 @@ impl Record {
         let found = self.placements.delivered(&task.stream, id, world.jetstream_of(worker));
         let Some((stream, message)) = found else { return };
         let has_crashed = ack == AckState::Crashed;
-        self.finished_tasks.add(worker, FinishedTask { stream: stream.clone(), id, has_crashed });
-        let consumer = ConsumerKey { stream: stream.clone(), name: Arc::clone(&task.consumer) };
+        let consumer = self.consumer_logs.deliverer(stream, &task.consumer, id);
+        self.finished_tasks
+            .add(worker, FinishedTask { consumer: consumer.clone(), id, has_crashed });
         let membership = self.lineages.membership(&consumer);
         let moment = HistoryPoint::now(world);
         self.messages.update(message, |message| {
@@ -40,6 +41,7 @@ impl Record {
             message.finishes.push(Finish {
                 consumer,
                 seq: id.seq,
+                is_redelivery: task.deliveries > 1,
                 membership,
                 ack,
                 moment,
@@ -78,12 +80,10 @@ impl Record {
         let Some(message) = self.placements.get(&key.stream, id) else { return };
         let placement = self.messages.get(message).and_then(|it| it.placement(&key.stream, id));
         let removal = placement.and_then(|it| it.removal.as_deref());
-        let Some(mut removal) = removal.filter(|it| it.missed_by.contains(&key.name)).cloned()
-        else {
+        let Some(mut removal) = removal.filter(|it| it.missed_by.contains(key)).cloned() else {
             return;
         };
-        removal.missed_by =
-            removal.missed_by.iter().filter(|it| **it != key.name).cloned().collect();
+        removal.missed_by = removal.missed_by.iter().filter(|it| *it != key).cloned().collect();
         removal.is_unread &= !removal.missed_by.is_empty();
         self.messages.update(message, |message| {
             let mut placements = message.placements.iter_mut();
@@ -105,7 +105,7 @@ impl Record {
         let message = self.placements.get(stream, id).and_then(|it| self.messages.get(it));
         let placement = message.and_then(|it| it.placement(stream, id));
         let is_ready = || {
-            let view = world.consumer(stream.jetstream.first_cluster(), &stream.name, &log.name);
+            let view = world.consumer_by_key(&log.key);
             view.as_ref().and_then(|it| it.best()).is_some_and(|best| {
                 // The step that ends the burst has already delivered what is left.
                 best.consumer.has_passed(id.seq)
@@ -123,8 +123,28 @@ impl Record {
         let mut logs = logs.flat_map(|log| std::iter::once(log).chain(log.predecessor.as_deref()));
         let message = self.placements.get(stream, id).and_then(|it| self.messages.get(it));
         logs.any(|log| log.deliveries(id).is_some() || log.may_have_forgotten(id))
-            || message.is_some_and(|it| it.done_by().iter().any(|(at, _)| *at == stream))
-            || self.stream_logs.feeds().any(|(_, origin)| origin == stream)
+            || message.is_some_and(|it| it.done_by().iter().any(|by| by.stream == *stream))
+            || self.stream_logs.feeds().any(|(_, origin)| stream.is_at(origin))
+    }
+
+    /// Returns the consumer whose update has led to a removal, if its new filters exclude the message.
+    pub(super) fn excluding_consumer(
+        &self,
+        world: &World,
+        removal: EventId,
+        stream: &StreamKey,
+        id: StoredId,
+    ) -> Option<&ConsumerLog> {
+        let mut causes = world.sim().trace().causes(removal).take(MAX_CAUSES);
+        let name = causes.find_map(|cause| match &cause.kind {
+            EventKind::Note(Note::Server(server::Note::Consumer { consumer, what, .. })) => {
+                Some(matches!(what, ConsumerNote::Updated).then_some(consumer))
+            }
+            _ => None,
+        })??;
+        let message = self.messages.get(self.placements.get(stream, id)?)?;
+        let subject = &message.placement(stream, id)?.subject;
+        self.consumer_logs.latest(stream, name).filter(|log| !log.config.matches(subject))
     }
 
     /// Returns the consumers that were still to get a message that its stream has just removed.
@@ -141,7 +161,7 @@ impl Record {
             return Vec::new();
         };
         let is_after_start = |log: &ConsumerLog| {
-            let view = world.consumer(stream.jetstream.first_cluster(), &stream.name, &log.name);
+            let view = world.consumer_by_key(&log.key);
             view.as_ref()
                 .and_then(|it| it.best())
                 .is_some_and(|best| !best.consumer.starts_after(id))

@@ -2,6 +2,7 @@
 //! trace may forget old ones. Clones share nearly all of it.
 
 mod consumer_work;
+mod replica_keys;
 mod server_notes;
 
 use std::collections::BTreeMap;
@@ -25,7 +26,7 @@ use super::harm::FinishedTasks;
 use super::leader_gaps::LeaderGaps;
 use super::losses::Losses;
 use super::lost_updates::LostUpdates;
-use super::messages::{ConsumerKey, MessageId, Messages};
+use super::messages::{MessageId, Messages};
 use super::misses::Misses;
 use super::placements::Placements;
 use super::publishes::Publishes;
@@ -34,6 +35,7 @@ use super::stream_logs::StreamLogs;
 use super::traffic::AllTraffic;
 use super::waits::Waits;
 use super::{HistoryPoint, PublishOutcome};
+use replica_keys::ReplicaKeys;
 
 /// Everything that the results of a world are computed from.
 #[derive(Debug, Clone, Default)]
@@ -56,6 +58,7 @@ pub(in crate::world) struct Record {
     losses: Losses,
     lost_updates: LostUpdates,
     misses: Misses,
+    replica_keys: ReplicaKeys,
     /// The messages of the calls that wait for a connection before their first try.
     unsent: BTreeMap<(ProcId, OpId), MessageId>,
     waits: Waits,
@@ -209,13 +212,20 @@ impl Record {
         let place = event.place;
         if message.subject.starts_with("$JS.ACK.") {
             let membership = |consumer: &_| self.lineages.membership(consumer);
-            return placements.read_ack(messages, world, place, message, membership);
+            return placements.read_ack(
+                messages,
+                &self.consumer_logs,
+                world,
+                place,
+                message,
+                membership,
+            );
         }
         let is_duplicate = event.cause.is_some_and(|cause| self.duplicate_faults.contains(&cause));
         self.duplicate_faults.retain(|set| Some(*set) != event.cause);
         self.faults_changed |= is_duplicate;
         self.lost_updates.read_request(world.name(place), message);
-        publishes.read_publish(world, messages, place, event.id, message, is_duplicate);
+        publishes.read_publish(world, messages, &self.failovers, event, message, is_duplicate);
         if world.program(place).is_some() {
             self.waits.read_publish(world, &publishes.subjects, place, message);
             self.read_pull(world, place, message);
@@ -231,7 +241,7 @@ impl Record {
             placements.read_delivery(messages, consumer_logs, jetstream, message, moment);
             consumer_logs.read_receiver(world, event.id, to);
         } else {
-            self.publishes.read_answer(event.id, message);
+            self.publishes.read_answer(world, event.id, message);
             self.lost_updates.read_answer(message);
         }
     }
@@ -254,7 +264,13 @@ impl Record {
             client::Note::OpStarted { op, .. } => {
                 let message = world.client(client).and_then(|it| it.unsent_message(*op));
                 let id = message.and_then(|it| {
-                    self.publishes.read_unsent(world, &mut self.messages, client, &it)
+                    self.publishes.read_unsent(
+                        world,
+                        &mut self.messages,
+                        &self.failovers,
+                        client,
+                        &it,
+                    )
                 });
                 self.unsent.extend(id.map(|id| ((client, *op), id)));
             }
@@ -298,9 +314,8 @@ impl Record {
         let Some((stream, consumer)) = names.and_then(|names| names.split_once('.')) else {
             return;
         };
-        let consumer =
-            ConsumerKey { stream: world.stream_key(program, stream), name: consumer.into() };
-        self.add_work(world, Work { worker: program, consumer, seq: None });
+        let (stream, consumer) = (stream.into(), consumer.into());
+        self.add_work(world, Work { worker: program, stream, consumer, seq: None });
     }
 
     /// Reads a note of a client, in case it is a worker that pulls from its consumer or starts a task.
@@ -318,8 +333,7 @@ impl Record {
             },
             _ => return,
         };
-        let consumer = ConsumerKey { stream: world.stream_key(client, stream), name: consumer };
-        self.add_work(world, Work { worker: client, consumer, seq });
+        self.add_work(world, Work { worker: client, stream, consumer, seq });
     }
 
     fn add_work(&mut self, world: &World, work: Work) {

@@ -9,9 +9,11 @@ use crate::kernel::Span;
 use crate::nats::api::{Limit, Retention, StreamSource};
 use crate::server::{Note, Removal, RemovedMessage, SourcingNote};
 use crate::world::bucket::BucketKind;
-use crate::world::results::messages::{ConsumerKey, RemovalCause, Removed, StreamKey};
+use crate::world::results::messages::{RemovalCause, Removed};
 use crate::world::results::stream_logs::{KnownId, requester};
-use crate::world::results::{ConsumerLog, HistoryPoint, Placement, TrackedMessage};
+use crate::world::results::{
+    ConsumerLog, HistoryPoint, Placement, StreamKey, StreamLog, TrackedMessage,
+};
 use crate::world::{Event, World};
 
 use super::Record;
@@ -21,7 +23,8 @@ const REMOVING_REQUESTS: [&str; 3] = [".STREAM.MSG.DELETE.", ".STREAM.PURGE.", "
 
 /// Returns the replica of a stream on the server of an event.
 fn replica<'a>(world: &'a World, event: &Event, stream: &StreamKey) -> Option<&'a Stream> {
-    Some(&world.server(event.place)?.stream(&stream.name)?.stream)
+    let hosted = world.server(event.place)?.stream(&stream.name)?;
+    Some(&hosted.stream).filter(|it| it.created() == stream.created)
 }
 
 fn is_work_queue(world: &World, event: &Event, stream: &StreamKey) -> bool {
@@ -50,7 +53,7 @@ fn removal_cause(message: &RemovedMessage, reason: Removal, is_work_queue: bool)
 
 impl Record {
     pub(super) fn read_note(&mut self, world: &World, event: &Event, note: &Note) {
-        let Some(name) = note.stream() else {
+        if note.stream().is_none() {
             match note {
                 // A fault that rigs an election is over once the election has happened.
                 Note::Elected { .. } => self.faults_changed |= self.faults.is_any_active(),
@@ -59,9 +62,9 @@ impl Record {
             }
             self.changed_at = Some(world.now());
             return;
-        };
+        }
         self.changed_at = Some(world.now());
-        let stream = world.stream_key(event.place, Arc::clone(name));
+        let Some(stream) = self.replica_keys.stream(world, event.place, note) else { return };
         match note {
             Note::StreamCreated { .. }
             | Note::StreamRestored { .. }
@@ -80,20 +83,25 @@ impl Record {
                 for message in messages.iter() {
                     let cause = match removal_cause(message, *reason, is_work_queue) {
                         RemovalCause::Unneeded if is_abandoned => RemovalCause::Abandoned,
+                        RemovalCause::Unneeded
+                            if self
+                                .excluding_consumer(world, event.id, &stream, message.id)
+                                .is_some() =>
+                        {
+                            RemovalCause::Excluded
+                        }
                         cause => cause,
                     };
                     self.read_removal(world, event, &stream, message.id, cause);
                 }
             }
             Note::StreamDeleted { messages, .. } => {
-                self.read_config(world, event, &stream);
+                self.publishes.subjects.remove(&stream);
+                self.misses.check_lacking(&self.stream_logs, |it| stream.is_at(it));
                 for id in messages.iter() {
                     self.read_removal(world, event, &stream, *id, RemovalCause::StreamDeleted);
                 }
-                self.publishes.on_stream_deleted(name);
-                if !self.publishes.subjects.has(&stream) {
-                    self.leader_gaps.end(&stream, world.now());
-                }
+                self.leader_gaps.end_deleted(&self.publishes.subjects, world.now());
                 if let Some(log) = self.stream_logs.get_mut(&stream) {
                     log.deletion.get_or_insert(event.id);
                 }
@@ -111,7 +119,8 @@ impl Record {
                 }
             }
             Note::Consumer { consumer, what, .. } => {
-                let key = ConsumerKey { stream, name: Arc::clone(consumer) };
+                let key = self.replica_keys.consumer(world, event.place, stream, consumer, what);
+                let Some(key) = key else { return };
                 self.consumer_logs.read(world, event, &key, what);
                 self.read_give_up(world, &key, what);
                 self.read_late_delivery(&key, what);
@@ -159,19 +168,20 @@ impl Record {
     }
 
     fn read_config(&mut self, world: &World, event: &Event, stream: &StreamKey) {
-        let assigned = world.server(event.place).and_then(|it| it.assignments().get(&stream.name));
-        self.publishes.subjects.set(stream.clone(), assigned.map(|assigned| &assigned.config));
-        if let Some(replica) = replica(world, event, stream) {
-            self.failovers.read_config(
-                world,
-                &mut self.messages,
-                &self.placements,
-                stream.clone(),
-                replica,
-            );
-            self.stream_logs.read_config(world, &self.messages, &self.placements, stream, replica);
+        let Some(replica) = replica(world, event, stream) else { return };
+        let Self { messages, placements, stream_logs, failovers, publishes, .. } = self;
+        failovers.read_config(world, messages, placements, stream_logs, stream.clone(), replica);
+        stream_logs.read_config(world, messages, placements, stream, replica);
+        // A server that replays its log creates deleted streams once more.
+        if stream_logs.get(stream).is_some_and(StreamLog::is_current) {
+            // The replica gets an update later than the assignment.
+            let assigned =
+                world.server(event.place).and_then(|it| it.assignments().get(&stream.name));
+            let assigned = assigned.filter(|it| it.created == stream.created);
+            publishes.subjects.set(stream, assigned.map_or(replica.config(), |it| &it.config));
+            self.leader_gaps.end_deleted(&publishes.subjects, world.now());
         }
-        self.misses.check_lacking(&self.stream_logs, |it| it == stream);
+        self.misses.check_lacking(stream_logs, |it| stream.is_at(it));
     }
 
     /// Records that a replica has removed a message, if it is the first to do so.
@@ -192,6 +202,10 @@ impl Record {
             || self.consumer_logs.for_stream(stream).next().is_some();
         let was_task = was_to_be_done && is_work_queue(world, event, stream);
         let mut waiting = self.waiting_for(world, stream, id);
+        if cause == RemovalCause::Excluded {
+            let edited = self.excluding_consumer(world, event.id, stream, id);
+            waiting.extend(edited.filter(|log| log.deliveries(id).is_none()));
+        }
         let is_outrun = |log: &ConsumerLog| self.is_outrun(world, stream, id, log);
         // Captions name the first.
         waiting.sort_by_key(|log| !is_outrun(log));
@@ -203,14 +217,14 @@ impl Record {
                 waiting.iter().any(|log| log.config.is_durable())
             }
             RemovalCause::Unwanted => true,
-            RemovalCause::Abandoned => !self.may_be_read(stream, id),
+            RemovalCause::Abandoned | RemovalCause::Excluded => !self.may_be_read(stream, id),
             // A consumer without acks is done with a message as it delivers it.
             RemovalCause::Unneeded => waiting.is_empty() && !self.may_be_read(stream, id),
             RemovalCause::Dequeued | RemovalCause::Replaced(_) | RemovalCause::StreamDeleted => {
                 false
             }
         };
-        let missed_by = waiting.iter().map(|log| Arc::clone(&log.name)).collect();
+        let missed_by = waiting.iter().map(|log| log.key.clone()).collect();
         let removal = || {
             let is_requested = matches!(
                 cause,
@@ -236,20 +250,6 @@ impl Record {
         }
     }
 
-    /// Returns whether the record knows that a stream has stored a message. A mirror keeps sequences and
-    /// times, so an earlier stream of its name may have had the very same.
-    fn is_recorded(&self, stream: &StreamKey, replica: Option<&Stream>, id: StoredId) -> bool {
-        let Some(message) = self.placements.get(stream, id) else { return false };
-        let Some(mirror) = replica.filter(|it| it.config().mirror.is_some()) else { return true };
-        let Some(log) = self.stream_logs.get(stream).filter(|it| it.created == mirror.created())
-        else {
-            return true;
-        };
-        let Some(message) = self.messages.get(message) else { return true };
-        let mut places = message.placements.iter().chain(&message.earlier_placements);
-        places.any(|it| it.id == id && it.stream == *stream && it.moment >= log.since)
-    }
-
     /// Records that a replica has stored a message, if it is the first to do so.
     fn read_stored(
         &mut self,
@@ -262,7 +262,7 @@ impl Record {
         let id = StoredId { seq, at: publication.at };
         let moment = HistoryPoint::now(world);
         let replica = replica(world, event, stream);
-        if self.is_recorded(stream, replica, id) {
+        if self.placements.get(stream, id).is_some() {
             return;
         }
         let Self { messages, placements, stream_logs, misses, .. } = self;
@@ -292,10 +292,8 @@ impl Record {
             log.has_had_ttl = true;
         }
         let subject = Arc::clone(&publication.message.subject);
-        if publication.wanted
-            && let Some(replica) = replica
-        {
-            self.failovers.record_stored(world, messages, stream, replica, message, &subject);
+        if publication.wanted {
+            self.failovers.record_stored(world, messages, stream, message, &subject);
         }
         let placement = Placement {
             stream: stream.clone(),

@@ -54,7 +54,7 @@ pub(super) const STREAM: &[Attribute] = &[
     number("lag", |it| Some(sourcings(it)?.iter().map(|view| view.sourcing.lag()).sum())),
     number("behind", |it| Some(sourcings(it)?.iter().map(|view| view.behind).sum())),
     span("silent", |it| sourcings(it)?.iter().filter_map(|view| view.silent_for(it.world)).max()),
-    span("outage", |it| Some(it.world.longest_outage(hosted_stream(it)?.name))),
+    span("outage", |it| Some(it.world.longest_outage(&hosted_stream(it)?.key()))),
     flag("takes", |it| {
         let subjects = &config(it)?.subjects;
         Some(subjects.iter().any(|listened| subject::is_subset(it.argument, listened)))
