@@ -11,11 +11,7 @@ import { drawn, started } from "./support/wait.mjs";
 
 test.use({ viewport: { width: 1280, height: 720 } });
 
-/**
- * In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. Once n2 is back,
- * the election timers decide between n2 and n3. Each pasted line starts with a frame, which shifts
- * `fault heal all` by up to a second, and n3 wins after any wait from 31 to 33 s.
- */
+/** In Replicas, these lines make n3 the leader although it lacks two acknowledged orders. */
 const LOST_ORDERS = `fault partition n3 n1,n2 --silent
 sleep 10
 checkout> nats pub -J orders.new 'order 3'
@@ -28,7 +24,7 @@ fault heal n3 n1
 fault heal n3 n2
 sleep 2
 fault restart n1
-sleep 32
+sleep 5
 fault heal all
 sleep 15`;
 

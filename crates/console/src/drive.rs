@@ -22,6 +22,15 @@ pub enum ScriptKind {
     Presses,
 }
 
+/// The place at which a step has stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Stepped<S> {
+    /// An event, with the result of the engine's step.
+    Event(S),
+    /// A time for which a script has waited.
+    WakeTime,
+}
+
 /// A world with its running scripts. An implementation says how to reach both; the provided methods decide
 /// when to poll, and must not be overridden.
 pub trait Drive {
@@ -55,22 +64,26 @@ pub trait Drive {
     /// Goes on to the next event or wake time, and applies the inputs that are due there. Returns false,
     /// without letting time pass, if neither comes by `until`.
     fn step(&mut self, until: Time) -> bool {
+        self.try_step(until).is_some()
+    }
+
+    /// Does what [`Self::step`] does, and returns where it has stopped.
+    fn try_step(&mut self, until: Time) -> Option<Stepped<Self::Step>> {
         let now = self.world().now();
         let kinds = [ScriptKind::Lesson, ScriptKind::Console, ScriptKind::Presses];
         let wake_times = kinds.into_iter().filter_map(|kind| self.wakes_at(kind));
         let wake = wake_times.filter(|at| now < *at && *at <= until).min();
         if self.next_at().is_some_and(|next| next <= wake.unwrap_or(until)) {
-            let has_advanced = self.advance().is_some();
+            let step = self.advance();
             // The next call considers only later wake times, so one that falls on the event is handled now.
             if wake == Some(self.world().now()) {
                 self.poll_console();
             }
-            return has_advanced;
+            return step.map(Stepped::Event);
         }
-        let Some(wake) = wake else { return false };
-        self.idle_until(wake);
+        self.idle_until(wake?);
         self.poll();
-        true
+        Some(Stepped::WakeTime)
     }
 
     /// Goes on to the next event even if a wake time comes first, and applies the inputs that are due there.

@@ -59,7 +59,7 @@ mod tests;
 
 pub use change::{LinkChange, NewApp, WorldChange, with_full_names};
 pub use complete::Completion;
-pub use drive::{Drive, ScriptKind};
+pub use drive::{Drive, ScriptKind, Stepped};
 pub use echo::LineBuilder;
 pub use entry::{CommandState, ConsoleEntry, Output};
 pub use facts::{StreamFacts, WorldNames};

@@ -2,7 +2,8 @@
 //!
 //! A [`Session`] runs single, complete lines, like the CLI in a script. Lessons, forms and buttons use it.
 //! A [`Terminal`] feeds a session. It sends nothing by itself either: the caller calls [`Terminal::poll`]
-//! when time has passed, and [`Terminal::start_next`] when the terminal is ready.
+//! when time has passed, and [`Terminal::start_next`] when the terminal is ready. A caller that polls only at
+//! the times of [`Terminal::wakes_at`] starts the lines of a block at the same simulated times in every run.
 
 mod adapt;
 mod block;
@@ -31,6 +32,9 @@ pub use script::SCRIPT_DIRECTIVE;
 
 /// The longest wait for servers, which restart one at a time.
 const MAX_WAIT_FOR_SERVERS: Span = Span::secs(120);
+/// The time between two checks whether a command of a block has ended. It also lets the effects of a command
+/// that waits for no answer spread before the next one starts, as the start of a real CLI does.
+const CHECK_INTERVAL: Span = Span::millis(20);
 
 /// The commands that a person has typed and that have not ended.
 #[derive(Debug, Clone, Default)]
@@ -49,6 +53,8 @@ pub struct Terminal {
     position_when_asked: u64,
     /// The time up to which the next command waits for servers that the current one starts or restarts.
     awaits_servers_until: Option<Time>,
+    /// The time of the next check whether the current command has ended; `None` if no time has to pass first.
+    check_at: Option<Time>,
 }
 
 /// The progress of the current command.
@@ -102,9 +108,57 @@ impl Terminal {
             && self.awaits_servers_until.is_some_and(|until| world.now() < until)
     }
 
-    /// Returns whether the next command starts at the same moment as the last, which ended with `&`.
+    /// Returns whether the next command starts at the same moment as the last, which ended with `&`. A wait
+    /// does not: it begins with the next check, like a command that follows one in the foreground.
     pub fn starts_at_once(&self) -> bool {
-        self.is_detached && self.is_ready()
+        self.is_detached && self.is_ready() && !self.waiting.front().is_some_and(is_wait)
+    }
+
+    /// Returns the time up to which the rest of a block waits. The caller lets time pass until then, and
+    /// calls [`Self::check`].
+    pub const fn wakes_at(&self) -> Option<Time> {
+        self.check_at
+    }
+
+    /// Makes the rest of a block wait until a time, for `sleep`.
+    pub fn sleep_until(&mut self, at: Time) {
+        if !self.waiting.is_empty() {
+            self.check_at = Some(at);
+        }
+    }
+
+    /// Returns whether the current command no longer holds its block. If it still does, the block waits for
+    /// the next check. Unlike [`Self::poll`], this may look at a world that the user has not seen yet.
+    pub fn check(&mut self, session: &Session, world: &World) -> bool {
+        let entry = self.running_entry(session).map(|index| &session.entries()[index]);
+        if entry.is_some_and(|entry| self.holds_block(session.render(entry, world).state, world)) {
+            self.check_at = Some(world.now() + CHECK_INTERVAL);
+            return false;
+        }
+        true
+    }
+
+    /// Drops the block if the user has undone its current command, or gone to a branch without it.
+    pub fn forget_undone(&mut self, session: &Session) {
+        let is_running = matches!(self.current, Some((_, Phase::Running(..))));
+        if is_running && self.running_entry(session).is_none() {
+            *self = Self::default();
+        }
+    }
+
+    /// Returns the index of the session's entry for the command that runs.
+    fn running_entry(&self, session: &Session) -> Option<usize> {
+        let Some((_, Phase::Running(position, text))) = &self.current else { return None };
+        session.entries().iter().rposition(|it| it.position == *position && it.line == *text)
+    }
+
+    /// Returns whether the next command has to wait while the current one has this state.
+    fn holds_block(&self, state: CommandState, world: &World) -> bool {
+        match state {
+            CommandState::NotYet | CommandState::Running => true,
+            CommandState::Done => self.awaits_servers(world) && !is_healthy(world),
+            CommandState::Failed | CommandState::Listening => false,
+        }
     }
 
     /// Takes a typed or pasted text: the answer to the open question, or commands. A command in place of an
@@ -125,6 +179,7 @@ impl Terminal {
         if self.waiting.is_empty() || is_ahead {
             self.current = None;
             self.waiting.clear();
+            self.check_at = None;
         }
         self.waiting.extend(commands);
         true
@@ -175,16 +230,16 @@ impl Terminal {
 
     /// Notices that the current command has ended, listens or asks.
     pub fn poll(&mut self, session: &mut Session, world: &World) {
-        let awaits_servers = self.awaits_servers(world);
-        let Some((command, phase)) = &mut self.current else { return };
-        let Phase::Running(position, text) = &*phase else { return };
+        self.forget_undone(session);
+        let Some(index) = self.running_entry(session) else { return self.check_at = None };
         let entries = session.entries();
-        let found = entries.iter().rposition(|it| it.position == *position && it.line == *text);
-        // Without its entry, the user has undone the command or gone to another branch.
-        let Some(index) = found else { return *self = Self::default() };
         let output = session.render(&entries[index], world);
+        if self.holds_block(output.state, world) {
+            return;
+        }
+        self.check_at = None;
+        let Some((command, phase)) = &mut self.current else { return };
         match output.state {
-            CommandState::NotYet | CommandState::Running => return,
             CommandState::Failed if !output.questions.is_empty() => {
                 self.earlier.ops.extend_from_slice(entries[index].ops());
                 self.earlier.lines.extend(output.lines);
@@ -192,8 +247,7 @@ impl Terminal {
                 self.position_when_asked = world.position();
                 return *phase = Phase::Asking(output.questions.into());
             }
-            CommandState::Failed => {}
-            CommandState::Done if awaits_servers && !is_healthy(world) => return,
+            CommandState::NotYet | CommandState::Running | CommandState::Failed => {}
             CommandState::Done => match &command.output {
                 Some(target) => session.redirect(index, &target.path, target.appends, world),
                 None => session.keep_download(index, world),
@@ -222,6 +276,16 @@ impl Terminal {
         if !self.is_ready() {
             return Vec::new();
         }
+        let inputs = self.start_command(session, world);
+        if self.waiting.is_empty() {
+            self.check_at = None;
+        } else if !inputs.is_empty() {
+            self.check_at = Some(world.now() + CHECK_INTERVAL);
+        }
+        inputs
+    }
+
+    fn start_command(&mut self, session: &mut Session, world: &World) -> Vec<Input> {
         self.is_detached = false;
         let (command, label) = match self.current.take() {
             Some((command, Phase::Answered(answer))) => (command, EntryLabel::Answer(answer)),
@@ -355,6 +419,11 @@ fn is_clearly_a_command(command: &Command) -> bool {
         let is_valid = || matches!(parse(line), Ok(Parsed::Run(_) | Parsed::Help(_)));
         line.starts_with("nats ") || line.contains(' ') && is_valid()
     })
+}
+
+/// Returns whether a command only lets time pass.
+fn is_wait(command: &Command) -> bool {
+    command.programs.iter().any(|line| matches!(line.split(' ').next(), Some("sleep" | "until")))
 }
 
 /// Returns whether all servers run, and are ready.

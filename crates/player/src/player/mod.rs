@@ -180,7 +180,7 @@ impl Player {
 
     fn caption_candidates(&self) -> Candidates<'_> {
         let mut candidates = Candidates::new(&self.playback, &self.reading);
-        candidates.question = self.console.question_caption(&self.playback);
+        candidates.question = console::question_caption(&self.playback);
         candidates.fresh_start = self.fresh_start.caption();
         candidates.is_figure = self.view.hints.is_figure;
         candidates
@@ -232,7 +232,7 @@ impl Player {
 
     /// Returns the console's open question and waiting commands.
     pub const fn terminal(&self) -> &Terminal {
-        self.console.terminal()
+        &self.playback.terminal
     }
 
     /// Returns the number of commands that have not started: the rest of a block, and those that came during

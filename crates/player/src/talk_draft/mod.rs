@@ -9,7 +9,7 @@ mod commands;
 mod ending;
 mod recording;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod writer;
 
 use std::sync::Arc;

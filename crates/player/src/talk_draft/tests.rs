@@ -1,7 +1,5 @@
 //! Runs of all kinds become talks, which are then played as a speaker would play them.
 
-use std::collections::BTreeSet;
-
 use windtunnel_engine::kernel::{Rng, Work};
 use windtunnel_engine::world::{ClientSpec, Role};
 use windtunnel_lesson::saved_run::outcome_digest;
@@ -12,8 +10,8 @@ use super::*;
 use crate::RandomUse;
 use crate::player::tests::support::*;
 
-/// In *Replicas*, these lines can make n3 the leader although it lacks two acknowledged orders.
-const LOST_ORDERS: &str = "fault partition n3 n1,n2 --silent
+/// In *Replicas*, these lines make n3 the leader although it lacks two acknowledged orders.
+pub(crate) const LOST_ORDERS: &str = "fault partition n3 n1,n2 --silent
 sleep 10
 checkout> nats pub -J orders.new 'order 3'
 checkout> nats pub -J orders.new 'order 4'
@@ -79,33 +77,30 @@ fn present(draft: &TalkDraft) -> Player {
     player
 }
 
-/// While the clock runs, each pasted line starts with a frame. So the length of a frame decides whether n2 or
-/// n3 is elected, and the talk must follow its run in both cases.
+fn lost(player: &Player) -> u64 {
+    player.world().results().count(Count::Lost)
+}
+
 #[test]
 fn a_pasted_failure_becomes_a_talk_with_the_same_ending_also_after_a_reload_and_from_a_link() {
-    let ending = |player: &Player| {
-        let world = player.world();
-        let leader = world.stream(US, "ORDERS").unwrap().leader().unwrap();
-        (world.results().count(Count::Lost), world.short_name(leader).to_owned())
-    };
+    let mut player = open_playground("replicas");
+    paste(&mut player, LOST_ORDERS);
+    let draft = faithful_draft(&player);
+    assert_eq!(lost(&player), 2);
     let typed: Vec<&str> = LOST_ORDERS.lines().filter(|it| !it.starts_with("sleep")).collect();
-    let mut losses = BTreeSet::new();
-    for frame_ms in [8.0, 16.7, 33.3, 100.0] {
-        let mut player = open_playground("replicas");
-        player.type_text(LOST_ORDERS);
-        while player.tick(frame_ms) {}
-        losses.insert(ending(&player).0);
-        let draft = faithful_draft(&player);
-        assert_eq!(commands_of(&draft), typed);
-        assert_contains(&draft.text, "draw: servers\nlook:\n  app checkout: cart\n");
-        assert_eq!(Review::new(&draft.text, Audience::Author).finish().findings, []);
+    assert_eq!(commands_of(&draft), typed);
+    assert_contains(&draft.text, "draw: servers\nlook:\n  app checkout: cart\n");
+    assert_eq!(Review::new(&draft.text, Audience::Author).finish().findings, []);
 
-        let link = open_link(player.save(Limits::SAVED).at_place(None));
-        for draft in [draft, faithful_draft(&player.reloaded()), faithful_draft(&link)] {
-            assert_eq!(ending(&present(&draft)), ending(&player), "frames of {frame_ms} ms");
-        }
+    let link = open_link(player.save(Limits::SAVED).at_place(None));
+    for draft in [draft, faithful_draft(&player.reloaded()), faithful_draft(&link)] {
+        let talk = present(&draft);
+        assert_eq!(lost(&talk), 2);
+        assert_eq!(
+            talk.world().stream(US, "ORDERS").unwrap().leader(),
+            talk.world().process("us-east/n3")
+        );
     }
-    assert_eq!(Vec::from_iter(losses), [0, 2]);
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! The lines that the user types or pastes. Each command of a block is played before the next one starts, and
 //! a question holds the block until it is answered.
 //!
-//! The [`Console`] owns what is the same on all branches; the lines and their output belong to a branch of
-//! the timeline. It starts commands, but never decides how their effects are played.
+//! The [`Console`] owns what is saved for all branches. The lines and their output belong to a branch of the
+//! timeline, and the waiting commands to the playback, which stops where they start. This module starts
+//! commands, but never decides how their effects are played.
 
 pub(crate) mod saved;
 
@@ -35,10 +36,6 @@ pub(super) struct StartedLine {
 pub(super) struct Console {
     /// The lines typed before.
     lines: LineHistory,
-    /// The typed commands that ask or wait.
-    terminal: Terminal,
-    /// True if the terminal's latest command has applied inputs to the world.
-    awaits_effects: bool,
     /// The transcript of saved work that was restored. The lines of the timeline follow it.
     restored: Vec<TranscriptEntry>,
     /// The number of lines and files that the user has given to the console.
@@ -96,39 +93,50 @@ fn as_plain_text(entry: &ConsoleEntry, output: Output) -> TranscriptEntry {
     TranscriptEntry { typed, output: Output { lines: abridged(output.lines), ..output }.text() }
 }
 
+/// Returns the caption for the console's open question, unless the user has turned to something else.
+pub(super) fn question_caption(playback: &Playback) -> Option<Caption> {
+    if playback.policy().tells_hops() {
+        return None;
+    }
+    let console = playback.timeline.console();
+    let question = playback.terminal.latest_question(console, playback.world())?;
+    let text = format!("The console is waiting for your answer: {}", question.text);
+    // A question may end with a subject or a key, and a full stop would read as a part of that.
+    let spans = vec![CaptionSpan::Text(text)];
+    Some(Caption { spans, ..Caption::default() })
+}
+
+/// Returns whether the next command of a block is due: the one before has ended, and the user has seen its
+/// effects.
+pub(super) fn is_command_due(playback: &Playback, runner: &Runner) -> bool {
+    let Playback { terminal, timeline, .. } = playback;
+    let is_paused = matches!(runner.mode, Mode::Paused);
+    if is_paused && timeline.at_head() && terminal.awaits_servers(playback.world()) {
+        return true;
+    }
+    (is_paused || matches!(runner.mode, Mode::Clock(_))) && is_line_ready(terminal)
+}
+
+/// Returns whether the next command can start without any time passing.
+fn is_line_ready(terminal: &Terminal) -> bool {
+    terminal.is_ready() && terminal.wakes_at().is_none()
+}
+
+/// Gives the terminal a file. Returns whether a question was open.
+pub(super) fn give_file(file: &Arc<File>, playback: &mut Playback) -> bool {
+    let is_awaited = playback.terminal.question().is_some();
+    let (console, world) = playback.timeline.console_mut();
+    playback.terminal.give_file(file, console, world);
+    is_awaited
+}
+
+/// Drops the command that asks and those that wait. Returns true if one was asking.
+pub(super) fn cancel_commands(playback: &mut Playback) -> bool {
+    let (console, world) = playback.timeline.console_mut();
+    playback.terminal.cancel(console, world)
+}
+
 impl Console {
-    /// Returns the open question and the waiting commands.
-    pub(super) const fn terminal(&self) -> &Terminal {
-        &self.terminal
-    }
-
-    /// Returns the caption for the console's open question, unless the user has turned to something else.
-    pub(super) fn question_caption(&self, playback: &Playback) -> Option<Caption> {
-        if playback.policy().tells_hops() {
-            return None;
-        }
-        let console = playback.timeline.console();
-        let question = self.terminal.latest_question(console, playback.world())?;
-        let text = format!("The console is waiting for your answer: {}", question.text);
-        // A question may end with a subject or a key, and a full stop would read as a part of that.
-        let spans = vec![CaptionSpan::Text(text)];
-        Some(Caption { spans, ..Caption::default() })
-    }
-
-    /// Returns whether the next command of a block is due: the one before has ended, and the user has seen
-    /// its effects.
-    pub(super) fn is_command_due(&self, playback: &Playback, runner: &Runner) -> bool {
-        let are_effects_shown = match runner.mode {
-            Mode::Clock(_) => true,
-            Mode::Paused => !self.awaits_effects || playback.timeline.at_head(),
-            _ => false,
-        };
-        let needs_time = matches!(runner.mode, Mode::Paused)
-            && playback.timeline.at_head()
-            && self.terminal.awaits_servers(playback.world());
-        needs_time || (self.terminal.is_ready() && are_effects_shown)
-    }
-
     /// Returns the console line before (`older`) or after the one shown.
     pub(super) fn recall(&mut self, current: &str, older: bool) -> Option<String> {
         let found = if older { self.lines.up(current) } else { self.lines.down() };
@@ -159,69 +167,46 @@ impl Console {
     }
 
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
-    pub(super) fn type_text(&mut self, text: &str, timeline: &mut Timeline) {
+    pub(super) fn type_text(&mut self, text: &str, playback: &mut Playback) {
         self.note_change();
-        let (console, world) = timeline.console_mut();
-        self.terminal.poll(console, world);
-        if self.terminal.type_text(text, console, world) {
+        playback.poll_terminal();
+        let (console, world) = playback.timeline.console_mut();
+        if playback.terminal.type_text(text, console, world) {
             self.lines.push(text);
         }
     }
 
-    /// Takes a file. Returns whether a question was open.
-    pub(super) fn give_file(&mut self, file: &Arc<File>, timeline: &mut Timeline) -> bool {
-        let is_awaited = self.terminal.question().is_some();
-        let (console, world) = timeline.console_mut();
-        self.terminal.give_file(file, console, world);
-        is_awaited
-    }
-
-    /// Lets the terminal see how far its command has come.
-    pub(super) fn poll(&mut self, timeline: &mut Timeline) {
-        let (console, world) = timeline.console_mut();
-        self.terminal.poll(console, world);
-    }
-
-    /// Drops the command that asks and those that wait. Returns true if one was asking.
-    pub(super) fn cancel(&mut self, timeline: &mut Timeline) -> bool {
-        let (console, world) = timeline.console_mut();
-        self.terminal.cancel(console, world)
-    }
-
-    /// Starts the terminal's next command, if it has one.
-    pub(super) fn start_next(&mut self, timeline: &Timeline) -> Option<StartedLine> {
-        if !self.terminal.is_ready() {
+    /// Starts the terminal's next command, if it is ready.
+    pub(super) fn start_next(&mut self, playback: &mut Playback) -> Option<StartedLine> {
+        if !is_line_ready(&playback.terminal) {
             return None;
         }
         self.note_change();
-        let line = self.start_in_copy(timeline);
-        self.awaits_effects = !line.inputs.is_empty();
-        Some(line)
+        Some(StartedLine::next_of_terminal(playback))
+    }
+}
+
+impl StartedLine {
+    fn next_of_terminal(playback: &mut Playback) -> Self {
+        let mut console = playback.timeline.console().clone();
+        let inputs = playback.terminal.start_next(&mut console, playback.timeline.world());
+        Self { console, inputs }
     }
 
-    /// Applies a line, and the commands that follow one in the background, before any time passes. Returns
+    /// Applies the line, and the commands that follow one in the background, before any time passes. Returns
     /// the notice for the last input that is no longer possible.
-    pub(super) fn apply(&mut self, line: StartedLine, playback: &mut Playback) -> Option<Notice> {
-        let mut notice = line.apply(playback);
-        while self.terminal.starts_at_once() {
-            let next = self.start_in_copy(&playback.timeline);
-            notice = next.apply(playback).or(notice);
+    pub(super) fn apply(self, playback: &mut Playback) -> Option<Notice> {
+        let mut notice = self.apply_alone(playback);
+        while playback.terminal.starts_at_once() {
+            notice = Self::next_of_terminal(playback).apply_alone(playback).or(notice);
         }
         playback.poll_console();
         notice
     }
 
-    fn start_in_copy(&mut self, timeline: &Timeline) -> StartedLine {
-        let mut console = timeline.console().clone();
-        let inputs = self.terminal.start_next(&mut console, timeline.world());
-        StartedLine { console, inputs }
-    }
-}
-
-impl StartedLine {
     /// Gives the branch the console's new state, and applies the inputs. Returns the notice for the last one
     /// that is no longer possible.
-    fn apply(self, playback: &mut Playback) -> Option<Notice> {
+    fn apply_alone(self, playback: &mut Playback) -> Option<Notice> {
         *playback.timeline.console_mut().0 = self.console;
         let mut notice = None;
         for input in self.inputs {

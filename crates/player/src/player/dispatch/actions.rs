@@ -101,7 +101,7 @@ impl Player {
             Action::Program(inputs) => self.playback.apply_inputs(inputs),
             Action::Press(press) | Action::Offer(press) => self.playback.start_press(press),
             Action::Line(line) => {
-                if let Some(notice) = self.console.apply(line, &mut self.playback) {
+                if let Some(notice) = line.apply(&mut self.playback) {
                     self.notice = Some(notice);
                 }
             }

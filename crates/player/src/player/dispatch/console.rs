@@ -12,8 +12,8 @@ use windtunnel_lesson::saved_run::SavedRun;
 use super::actions::Action;
 use crate::player::Player;
 use crate::player::command::{PlayerCommand, Request};
-use crate::player::console::StartedLine;
 use crate::player::console::saved::{SavedConsole, TranscriptEntry, fitting_history};
+use crate::player::console::{StartedLine, cancel_commands};
 
 impl Player {
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
@@ -35,9 +35,9 @@ impl Player {
 
     /// Starts the terminal's next command, if it has one, and those after it while they end with `&`.
     pub(super) fn start_next_command(&mut self) {
-        if self.console.terminal().awaits_servers(self.world()) {
+        if self.terminal().awaits_servers(self.world()) {
             self.seek_time(self.world().now() + Span::secs(1));
-        } else if let Some(line) = self.console.start_next(&self.playback.timeline) {
+        } else if let Some(line) = self.console.start_next(&mut self.playback) {
             self.run_command(line);
         }
     }
@@ -59,7 +59,7 @@ impl Player {
 
     /// Interrupts the console's latest line, and drops the commands that wait for it.
     pub(super) fn interrupt(&mut self) {
-        if self.console.cancel(&mut self.playback.timeline) {
+        if cancel_commands(&mut self.playback) {
             return;
         }
         let mut console = self.playback.timeline.console().clone();

@@ -82,7 +82,7 @@ impl Player {
         }
         self.go_in_figure(Destination::Time(furthest));
         self.runner.then("simulate on", move |player| {
-            player.playback.wake_console();
+            player.playback.resume_waits();
             if furthest >= from + MAX_SEARCH || player.playback.is_at_rest() {
                 return;
             }

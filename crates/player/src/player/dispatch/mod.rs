@@ -25,6 +25,7 @@ use windtunnel_query::Entity;
 
 use crate::player::Player;
 use crate::player::command::{LessonCommand, PlayerCommand, ProgramCommand, Request};
+use crate::player::console::{cancel_commands, give_file};
 use crate::player::notice::Notice;
 use crate::player::playback::Playback;
 use crate::player::policy::Rest;
@@ -104,11 +105,11 @@ impl Player {
                 player.run_command(line);
             }
             Request::Text(text) => {
-                player.console.type_text(&text, &mut player.playback.timeline);
+                player.console.type_text(&text, &mut player.playback);
                 player.start_next_command();
             }
             Request::File(file) => {
-                if player.console.give_file(&file, &mut player.playback.timeline) {
+                if give_file(&file, &mut player.playback) {
                     player.start_next_command();
                 }
             }
@@ -212,7 +213,7 @@ impl Player {
         self.runner.mode = Mode::Stopped;
         self.playback.lesson.abandon_test();
         if self.terminal().waiting() > 0 {
-            self.console.cancel(&mut self.playback.timeline);
+            cancel_commands(&mut self.playback);
         }
     }
 

@@ -71,7 +71,12 @@ impl Player {
         self.playback.leave_waiting_lesson();
         let context = Context::now(self.world());
         match condition.changes_at(&context) {
-            Some(at) => self.seek_time(at),
+            Some(at) => {
+                if at > self.playback.timeline.end().at {
+                    self.playback.terminal.sleep_until(at);
+                }
+                self.seek_time(at);
+            }
             None => self.run_to(Goal::Condition(Box::new(condition), Box::new(context))),
         }
     }

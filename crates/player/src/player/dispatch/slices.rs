@@ -2,6 +2,7 @@
 
 use crate::player::Player;
 use crate::player::command::Request;
+use crate::player::console::is_command_due;
 use crate::player::notice::Notice;
 use crate::player::playback::Playback;
 use crate::player::runner::Step;
@@ -22,7 +23,6 @@ impl Player {
         self.programs.count_worker_wait(ms, &self.playback);
         if !self.runner.is_working() {
             self.play_for(ms);
-            self.runner.then_own("wake the console", |_, playback| playback.wake_console());
             self.runner.then("react", Self::react);
             self.runner.then("start due work", Self::start_due_work);
         }
@@ -45,7 +45,7 @@ impl Player {
         let is_preparing_lesson = self.runner.is_resting() && needs_preparing;
         self.runner.is_showing()
             || self.is_fading()
-            || self.console.is_command_due(&self.playback, &self.runner)
+            || is_command_due(&self.playback, &self.runner)
             || self.playback.is_forecasting()
             || is_preparing_lesson
     }
@@ -68,7 +68,7 @@ impl Player {
         let Playback { timeline, lesson, recorder, .. } = &mut self.playback;
         lesson.mark_as_read(timeline);
         recorder.mark_seen(timeline);
-        self.console.poll(timeline);
+        self.playback.poll_terminal();
         if self.playback.timeline.at_head()
             && let Some(error) = self.playback.presses.take_error_without_control()
         {
@@ -82,7 +82,7 @@ impl Player {
 
     /// Starts the next command of a pasted block, or else uses the idle time to play the lesson ahead.
     fn start_due_work(&mut self) {
-        if self.console.is_command_due(&self.playback, &self.runner) {
+        if is_command_due(&self.playback, &self.runner) {
             self.start_next_command();
             self.runner.then("react", Self::react);
         } else if self.runner.is_resting() && !self.is_fading() {
@@ -125,9 +125,7 @@ impl Player {
     /// Works on the mode for the rest of the slice. Returns whether it has ended.
     pub(super) fn continue_mode(&mut self) -> bool {
         let has_ended = self.runner.run_mode(&mut self.playback);
-        let makes_new_events =
-            matches!(self.runner.mode, Mode::Clock(_) | Mode::Run(_) | Mode::Lookahead(_));
-        if !has_ended && makes_new_events && self.playback.is_out_of_memory() {
+        if !has_ended && self.runner.mode.makes_new_events() && self.playback.is_out_of_memory() {
             self.stop_for_memory();
             return true;
         }

@@ -30,6 +30,8 @@ impl Drive for Playback {
         }
         if is_new {
             self.look_at_captions(first);
+        } else if self.timeline.at_head() {
+            self.update_wake_time();
         }
         let hop = self.timeline.exact_hop();
         if is_new || self.recorder.purpose == Purpose::Lookahead {
@@ -66,9 +68,9 @@ impl Drive for Playback {
     fn wakes_at(&self, kind: ScriptKind) -> Option<Time> {
         match kind {
             ScriptKind::Lesson => self.lesson.wakes_at(&self.timeline),
-            ScriptKind::Console => self.timeline.console().wakes_at(self.timeline.world()),
-            ScriptKind::Presses if self.timeline.at_head() => self.presses.wakes_at(),
-            ScriptKind::Presses => None,
+            ScriptKind::Console | ScriptKind::Presses if !self.timeline.at_head() => None,
+            ScriptKind::Console => self.wake_at,
+            ScriptKind::Presses => self.presses.wakes_at(),
         }
     }
 

@@ -5,6 +5,7 @@
 //! nothing of the runner's modes, which decide how many steps are taken, and when.
 
 pub(super) mod action_state;
+mod block;
 mod controls;
 mod drive;
 pub(super) mod flows;
@@ -15,7 +16,7 @@ pub(super) mod undo;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use windtunnel_console::Drive;
+use windtunnel_console::{Drive, Terminal};
 use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{EventId, Time};
 use windtunnel_engine::world::{Input, World};
@@ -45,6 +46,8 @@ pub struct Playback {
     pub(super) feedback: Feedback,
     pub(super) undo: UndoStack,
     pub(super) presses: Presses,
+    /// The typed commands that ask or wait. They are the same on all branches.
+    pub(super) terminal: Terminal,
     pub(super) preferences: Preferences,
     /// The playground, if one is played.
     pub(super) playground: Option<Arc<Lesson>>,
@@ -57,7 +60,8 @@ pub struct Playback {
     pub(super) flows: FlowSelector,
     /// The latest forecast. It is in a `RefCell` because queries that take `&self` fill the cache.
     pub(super) forecast: RefCell<ForecastCache>,
-    /// The next time at which the console must be polled, even if nothing happens until then.
+    /// The next time at which the console must be polled, even if nothing happens until then. It is
+    /// kept because asking the console runs its commands again, which is too slow for each step.
     wake_at: Option<Time>,
 }
 
@@ -71,6 +75,7 @@ impl Playback {
             feedback: Feedback::default(),
             undo: UndoStack::default(),
             presses: Presses::default(),
+            terminal: Terminal::default(),
             preferences: Preferences::default(),
             playground: None,
             latest_choices: Values::new(),
@@ -142,9 +147,10 @@ impl Playback {
         is_current.then_some(failure)
     }
 
-    /// Returns whether a typed command or the press of a control has yet to end.
+    /// Returns whether a typed command, a block or the press of a control has yet to end.
     pub(super) fn is_command_running(&self) -> bool {
         self.presses.is_running(&self.timeline)
+            || self.is_playing_block()
             || self.timeline.console().is_running(self.timeline.world())
     }
 
@@ -217,12 +223,21 @@ impl Playback {
         self.poll_new_press();
     }
 
-    /// Polls the console if the time has come for which it or a press waits.
-    pub(super) fn wake_console(&mut self) {
+    /// Prepares the timed waits for steps from the cursor, which may have jumped or changed its branch. A
+    /// step looks only at later wake times, so a wait that has ended by now is handled here.
+    pub(super) fn resume_waits(&mut self) {
+        if !self.timeline.at_head() {
+            return;
+        }
         let wake = self.wake_at.into_iter().chain(self.presses.wakes_at()).min();
         if wake.is_some_and(|at| at <= self.timeline.world().now()) {
             self.poll_console();
         }
+        self.update_wake_time();
+    }
+
+    fn update_wake_time(&mut self) {
+        self.wake_at = self.timeline.console().wakes_at(self.timeline.world());
     }
 
     /// Adds the recorded moments to the timeline as a new part, except during a lookahead. Must be called

@@ -164,6 +164,9 @@ impl Runner {
     /// Works on the mode for the rest of the slice. Returns whether it has ended.
     pub(super) fn run_mode(&mut self, playback: &mut Playback) -> bool {
         let at_turn = if self.requests.is_empty() { AtTurn::Wait } else { AtTurn::End };
+        if self.mode.makes_new_events() {
+            playback.resume_waits();
+        }
         match &mut self.mode {
             Mode::Paused | Mode::Stopped => false,
             Mode::Clock(clock) => clock.run(playback),

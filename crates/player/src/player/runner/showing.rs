@@ -37,7 +37,7 @@ impl Runner {
     }
 
     /// Shows these moments, on the way from the cursor to `to`. With reduced motion, goes to their end, or
-    /// to a worker at work.
+    /// to a worker at work if no line of a block follows.
     pub(crate) fn show(
         &mut self,
         to: Cursor,
@@ -47,7 +47,7 @@ impl Runner {
     ) {
         let highlights = Highlights::ahead(&playback.timeline, to, moments, timing);
         let is_still = !playback.policy().is_animated && !self.plays_on;
-        if highlights.is_over() {
+        if highlights.is_over() || (is_still && playback.is_playing_block()) {
             self.end_highlights_at(to, playback);
         } else if is_still {
             self.end_highlights_at(highlights.first_work().unwrap_or(to), playback);

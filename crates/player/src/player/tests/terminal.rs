@@ -1,8 +1,10 @@
 //! Blocks and questions at the console, while the player plays.
 
 use windtunnel_engine::client::object::Content;
+use windtunnel_engine::kernel::LoggedInput;
 
 use super::*;
+use crate::talk_draft::tests::LOST_ORDERS;
 
 /// Ticks until the player rests. A running clock never rests, so then it ticks until the terminal asks a
 /// question or has started all commands.
@@ -43,6 +45,95 @@ fn a_block_waits_for_its_commands_and_for_answers_at_any_pace() {
         }
         assert!(player.world().now() >= began + Span::secs(2));
         assert!(player.recall("", true).unwrap().starts_with("sub a &"), "answers are not kept");
+    }
+}
+
+/// Has each kind of line whose end starts another: faults, calls, waits, prints and background commands.
+const MIXED_BLOCK: &str = "nats stream add A --subjects a --replicas 3 --defaults
+nats sub a &
+sleep 0.5
+nats pub a '{{Random 5 5}}' --count 3 --sleep 70ms
+echo next
+fault crash n1
+nats pub a x --count 5 --sleep 35ms & nats stream ls
+sleep 1
+sleep 0
+until stream A leader != none
+nats pub -J a y --timeout 700ms
+fault restart n1
+region add eu-west
+nats kv add b --replicas 3
+nats pub a z --count 2 --sleep 130ms";
+
+/// Plays a block to its end, and returns the inputs with their positions and times.
+fn inputs_of_block(
+    mut player: Player,
+    block: &str,
+    pace: Pace,
+    is_reduced: bool,
+    frame_ms: f64,
+) -> Vec<LoggedInput<Input>> {
+    player.dispatch(PlayerCommand::SetPace(pace));
+    player.dispatch(PlayerCommand::SetReducedMotion(is_reduced));
+    player.type_text(block);
+    while player.waiting_commands() > 0 || player.playback.is_command_running() {
+        assert!(player.tick(frame_ms) || player.waiting_commands() == 0, "{}", printed(&player));
+    }
+    player.playback.inputs().to_vec()
+}
+
+#[test]
+fn a_block_has_the_same_inputs_at_any_frame_length_and_pace_and_with_reduced_motion() {
+    let clock = |factor| Pace::Clock { factor };
+    let highlights = |speed| Pace::Highlights { speed };
+    let variants = [
+        (clock(1.0), false, 7.3),
+        (clock(1.0), true, 100.0),
+        (clock(0.1), false, 91.0),
+        (clock(100.0), false, 33.3),
+        (highlights(1.0), false, 100.0),
+        (highlights(4.0), false, 16.7),
+        (highlights(1.0), true, 50.0),
+    ];
+    let cases: [(fn() -> Player, &str); 3] = [
+        (|| open_playground("replicas"), LOST_ORDERS),
+        (|| open_playground("empty"), MIXED_BLOCK),
+        (|| open_world("one-order"), MIXED_BLOCK),
+    ];
+    for (case, (open, block)) in cases.into_iter().enumerate() {
+        let expected = inputs_of_block(open(), block, clock(1.0), false, 16.7);
+        assert!(expected.len() >= 9, "case {case}: {expected:#?}");
+        for (pace, is_reduced, frame_ms) in variants {
+            let inputs = inputs_of_block(open(), block, pace, is_reduced, frame_ms);
+            let difference = inputs.iter().zip(&expected).find(|(one, other)| one != other);
+            let variant = format!("case {case}, {pace:?}, reduced: {is_reduced}, {frame_ms} ms");
+            assert_eq!((inputs.len(), difference), (expected.len(), None), "{variant}");
+        }
+    }
+}
+
+#[test]
+fn a_line_starts_20_ms_after_a_fault_and_exactly_at_the_end_of_a_sleep() {
+    let block = "fault crash n1\nfault crash n2\nsleep 3\nfault restart n1";
+    let pace = Pace::Clock { factor: 1.0 };
+    let inputs = inputs_of_block(open_playground("empty"), block, pace, false, 16.7);
+    let gaps: Vec<Span> = inputs.windows(2).map(|pair| pair[1].at.since(pair[0].at)).collect();
+    assert_eq!(gaps, [Span::millis(20), Span::millis(3_020)]);
+}
+
+#[test]
+fn the_waits_of_a_press_end_at_the_same_times_at_any_frame_length() {
+    let text = "---\ntitle: Waiting\nsummary: A press.\ntopology:\n  us-east: n1 n2 n3\n---\n\nPress it.\n\n\
+        ```controls\nbutton: Restart\ndo: fault crash n1\ndo: until elapsed >= 1234ms\n\
+        do: fault restart n1\n```\n";
+    for frame_ms in [7.3, 16.7, 100.0] {
+        let mut player = open_lesson(&parse_lesson(text));
+        player.dispatch(PlayerCommand::UseControl { index: 0, values: Default::default() });
+        while player.playback.is_command_running() {
+            player.tick(frame_ms);
+        }
+        let [crash, restart] = player.playback.inputs() else { panic!("not two inputs") };
+        assert_eq!(restart.at.since(crash.at), Span::millis(1_234), "{frame_ms} ms");
     }
 }
 

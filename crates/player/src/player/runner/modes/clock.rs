@@ -3,7 +3,7 @@
 
 use std::task::Poll;
 
-use windtunnel_console::Drive;
+use windtunnel_console::Stepped;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::World;
 use windtunnel_query::pending::{Pending, PendingThing};
@@ -80,12 +80,11 @@ impl Clock {
     /// Advances the world to the clock's time. Returns true if playback has come to rest.
     pub(crate) fn run(&mut self, playback: &mut Playback) -> bool {
         while playback.admits_more() {
-            if playback.timeline.next_at().is_none_or(|next| next > self.time) {
-                playback.timeline.idle_until(self.time);
+            let Some(stepped) = playback.step_before_line(self.time) else {
+                playback.idle_before_line(self.time);
                 break;
-            }
-            let Some(hop) = playback.advance() else { break };
-            if let Some(hop) = hop {
+            };
+            if let Stepped::Event(Some(hop)) = stepped {
                 playback.feedback.pulse(&playback.timeline, hop);
             }
         }

@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 use std::task::Poll;
 
 use windtunnel_captions::{MIN_SHOWN_WEIGHT, StoryKind};
-use windtunnel_console::Drive;
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_model::{Busy, ViewModel};
@@ -244,7 +243,7 @@ impl Lookahead {
                 // The forecast has used up the slice, so the same check comes again.
                 continue;
             } else if !playback.timeline.waits_for_worker() {
-                self.has_ended = !playback.step(Time::MAX);
+                self.has_ended = playback.step_before_line(Time::MAX).is_none();
                 self.steps = self.steps.saturating_add(1);
             } else if at_turn == AtTurn::End {
                 self.has_ended = true;

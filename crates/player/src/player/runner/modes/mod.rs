@@ -52,6 +52,11 @@ impl Mode {
         }
     }
 
+    /// Returns whether the mode goes on beyond the known events.
+    pub(crate) const fn makes_new_events(&self) -> bool {
+        matches!(self, Self::Clock(_) | Self::Run(_) | Self::Lookahead(_))
+    }
+
     /// Returns whether virtual time stands still.
     pub(crate) const fn is_paused(&self) -> bool {
         matches!(self, Self::Paused | Self::Stopped)

@@ -1,7 +1,7 @@
 //! Running to a goal as fast as possible: the next hop, the end of an operation, a time, or a condition such
 //! as `stream us-east/ORDERS leader != none`.
 
-use windtunnel_console::Drive;
+use windtunnel_console::{Drive, Stepped};
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::kernel::{EventId, EventKind, ProcId, Span, Time};
 use windtunnel_engine::world::World;
@@ -116,21 +116,28 @@ impl ActiveRun {
                 // The forecast may not have been finished.
                 return false;
             }
-            if self.has_arrived || playback.timeline.next_at().is_none_or(|next| next > self.limit)
-            {
-                if !self.has_arrived
-                    && matches!(self.goal, Goal::Time(_) | Goal::EndOfWait(_) | Goal::FigureStep(_))
-                {
-                    playback.timeline.idle_until(self.limit);
+            if self.has_arrived {
+                return true;
+            }
+            // A block waits for the end of its line `until`, so its next line does not stop that run.
+            let stepped = if self.awaits_condition() {
+                playback.try_step(self.limit)
+            } else {
+                playback.step_before_line(self.limit)
+            };
+            match stepped {
+                Some(Stepped::Event(Some(hop))) if self.ends_with(hop, &playback.timeline) => {
+                    return true;
                 }
-                return true;
-            }
-            if playback.timeline.waits_for_worker() {
-                return false;
-            }
-            let Some(hop) = playback.advance() else { return true };
-            if hop.is_some_and(|hop| self.ends_with(hop, &playback.timeline)) {
-                return true;
+                Some(_) => {}
+                None if playback.timeline.waits_for_worker() => return false,
+                None => {
+                    if matches!(self.goal, Goal::Time(_) | Goal::EndOfWait(_) | Goal::FigureStep(_))
+                    {
+                        playback.idle_before_line(self.limit);
+                    }
+                    return true;
+                }
             }
         }
         false
