@@ -203,9 +203,10 @@ pub(super) fn known_values<'f>(
             ArgumentKind::Key if name.strip_prefix("KV_") == Some(first_arg) => {
                 push_all(&mut found, &stream.keys)
             }
-            ArgumentKind::Subject | ArgumentKind::Pattern | ArgumentKind::Subjects => {
-                push_all(&mut found, &stream.subjects)
-            }
+            ArgumentKind::Subject
+            | ArgumentKind::SubjectTemplate
+            | ArgumentKind::Pattern
+            | ArgumentKind::Subjects => push_all(&mut found, &stream.subjects),
             _ => {}
         }
     }
@@ -244,9 +245,10 @@ pub(super) fn known_values<'f>(
         }
         ArgumentKind::File => push_all(&mut found, &facts.files),
         ArgumentKind::Client => push_all(&mut found, &facts.clients),
-        ArgumentKind::Subject | ArgumentKind::Pattern | ArgumentKind::Subjects => {
-            push_all(&mut found, &facts.subjects)
-        }
+        ArgumentKind::Subject
+        | ArgumentKind::SubjectTemplate
+        | ArgumentKind::Pattern
+        | ArgumentKind::Subjects => push_all(&mut found, &facts.subjects),
         ArgumentKind::Cluster | ArgumentKind::Machine => push_all(&mut found, &facts.clusters),
         ArgumentKind::Side => {
             push_all(&mut found, &facts.clusters);
@@ -278,7 +280,8 @@ fn value_options(
 ) -> Vec<String> {
     let words = known_values(kind, word, &position.args, facts);
     let is_allowed = |word: &&str| {
-        kind != ArgumentKind::Subject || windtunnel_engine::nats::subject::is_literal(word)
+        !matches!(kind, ArgumentKind::Subject | ArgumentKind::SubjectTemplate)
+            || windtunnel_engine::nats::subject::is_literal(word)
     };
     // Of several names, only the last one is completed.
     let (earlier_names, word) = if kind == ArgumentKind::Side

@@ -336,7 +336,10 @@ fn flag_help(flag: &Flag) -> (String, String) {
         ArgumentKind::Key => "=KEY",
         ArgumentKind::Store => "=BUCKET",
         ArgumentKind::Object | ArgumentKind::File => "=FILE",
-        ArgumentKind::Subject | ArgumentKind::Pattern | ArgumentKind::Subjects => "=SUBJECT",
+        ArgumentKind::Subject
+        | ArgumentKind::SubjectTemplate
+        | ArgumentKind::Pattern
+        | ArgumentKind::Subjects => "=SUBJECT",
         ArgumentKind::Server => "=SERVER",
         ArgumentKind::Client => "=CLIENT",
         ArgumentKind::Token => "=NAME",

@@ -208,6 +208,14 @@ fn former_config(client: &Client, id: OpId, name: &str) -> Option<Value> {
 fn code_of(client: &Client, id: OpId, op: &OpRecord) -> Option<Code> {
     let mut domain = op.call.domain();
     let code = match &*op.call {
+        // Client libraries have none of the CLI's template functions.
+        ClientCall::Publish { message, .. }
+        | ClientCall::JsPublish { message, .. }
+        | ClientCall::Request { message, .. }
+            if message.seed.is_some() =>
+        {
+            None
+        }
         ClientCall::Publish { message, count } => Some(publish(message, *count, PublishKind::Core)),
         ClientCall::JsPublish { message, count, .. } => {
             Some(publish(message, *count, PublishKind::JetStream))

@@ -197,13 +197,8 @@ fn published(world: &World, pattern: &str) -> Option<Code> {
             }
         }
     }
-    let (_, draft, count, kind) = last?;
-    let mut draft = draft.clone();
-    let headers = draft.headers.iter_mut().map(|(_, value)| value);
-    for text in [&mut draft.subject, &mut draft.text].into_iter().chain(headers) {
-        *text = text.replace("{{Count}}", &count.to_string());
-    }
-    Some(publish(&draft, 1, kind))
+    let (started, draft, count, kind) = last?;
+    Some(publish(&draft.nth(count, started), 1, kind))
 }
 
 /// The way in which a message is published.

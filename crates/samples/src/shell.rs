@@ -5,7 +5,7 @@
 use std::str::Chars;
 
 /// The action of a Go template that prints `{{`. The CLI reads subjects, bodies and headers as templates.
-pub const LITERAL_BRACES: &str = r#"{{"{{"}}"#;
+const LITERAL_BRACES: &str = r#"{{"{{"}}"#;
 
 /// The number of digits in an octal escape.
 const OCTAL_DIGITS: usize = 3;

@@ -20,7 +20,7 @@ pub(super) const PUBLISH: Command = Command::new("pub", "Publish messages")
     .verb(Verb::Publish)
     .handler(publish::publish)
     .args(&[
-        Arg::required("subject", ArgumentKind::Subject, "The subject to publish to"),
+        Arg::required("subject", ArgumentKind::SubjectTemplate, "The subject to publish to"),
         Arg::new("body", ArgumentKind::Text, "The text of the message"),
     ])
     .flag_groups(&[&[
@@ -77,7 +77,7 @@ pub(super) const REQUEST: Command = Command::new("request", "Send a request and 
     .verb(Verb::Request)
     .handler(publish::request)
     .args(&[
-        Arg::required("subject", ArgumentKind::Subject, "The subject of the request"),
+        Arg::required("subject", ArgumentKind::SubjectTemplate, "The subject of the request"),
         Arg::new("body", ArgumentKind::Text, "The text of the message"),
     ])
     .flag_groups(&[&[

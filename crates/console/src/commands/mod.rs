@@ -121,6 +121,8 @@ pub enum ArgumentKind {
     File,
     /// A subject to send to.
     Subject,
+    /// A subject with template functions, such as `a.{{Random 3 5}}`.
+    SubjectTemplate,
     /// A subject, with wildcards or without.
     Pattern,
     /// Subjects for a stream; the server checks them.

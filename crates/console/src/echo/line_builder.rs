@@ -1,12 +1,10 @@
 //! Builds a command line, word by word, so that no name or payload can become a flag or a shell's syntax.
 
+use windtunnel_engine::client::cli_template::COUNT_PLACEHOLDER;
 use windtunnel_engine::client::{API_TIMEOUT, Draft};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::time::go_duration;
 use windtunnel_samples::shell;
-
-/// The placeholder for the number of a message, which the client fills in.
-pub(crate) const COUNT_PLACEHOLDER: &str = "{{Count}}";
 
 /// A command line under construction.
 #[derive(Debug)]
@@ -72,9 +70,11 @@ impl LineBuilder {
 
     /// Adds the subject, the body and the headers of a message.
     pub(super) fn message(&mut self, message: &Draft) -> &mut Self {
-        self.template_arg(&message.subject).template_arg(&message.text);
+        let message =
+            message.map_texts(if message.seed.is_some() { str::to_owned } else { template });
+        self.arg(&message.subject).arg(&message.text);
         for (name, value) in &message.headers {
-            self.words.extend([" ", &shell::header_flag(name, &template(value))]);
+            self.words.extend([" ", &shell::header_flag(name, value)]);
         }
         self
     }

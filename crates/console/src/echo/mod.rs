@@ -11,7 +11,6 @@ use windtunnel_samples::shell;
 
 use bucket::{add_kv_command, add_object_command};
 use fault::change_line;
-pub(crate) use line_builder::COUNT_PLACEHOLDER;
 pub use line_builder::LineBuilder;
 
 /// Returns the line that would do the same as an input, if there is one. It names the client that acts.

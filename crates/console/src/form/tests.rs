@@ -26,7 +26,9 @@ fn values(kind: ArgumentKind) -> BoxedStrategy<String> {
         ArgumentKind::OneOf(words) => one_of(words),
         ArgumentKind::Header => "[A-Z][a-z-]{0,5}:\\PC{0,9}".boxed(),
         ArgumentKind::Pair => "[a-z]{1,5}=\\PC{0,9}".boxed(),
-        ArgumentKind::Subject => one_of(&["orders.new", "$KV.config.a"]),
+        ArgumentKind::Subject | ArgumentKind::SubjectTemplate => {
+            one_of(&["orders.new", "$KV.config.a"])
+        }
         ArgumentKind::Pattern | ArgumentKind::Subjects => one_of(&["orders.>", "a.*,b", ">"]),
         ArgumentKind::Token => "[a-z-]{1,5}".boxed(),
         _ => "\\PC{1,12}".boxed(),

@@ -2,33 +2,28 @@
 
 use std::cell::LazyCell;
 
-use windtunnel_engine::client::cli_template::{self, FunctionValues};
+use windtunnel_engine::client::cli_template::{COUNT_PLACEHOLDER, with_only_count};
 use windtunnel_engine::client::{Call, CallOutcome, Draft};
 use windtunnel_engine::kernel::{Span, Time};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::api::PubAck;
 use windtunnel_engine::nats::time::go_duration;
-use windtunnel_samples::shell::LITERAL_BRACES;
+use windtunnel_samples::shell::escape_template;
 use windtunnel_text::comma;
 
 use super::message::{header_lines, print_body};
 use super::run::describe_failure;
 use super::{HandlerResult, HandlerRun, Invocation, OpView, Stop};
-use crate::echo::COUNT_PLACEHOLDER;
 use crate::format::quoted;
 
 /// The number of messages above which the CLI shows a progress bar instead of a line for each.
 pub(crate) const MAX_LISTED_MESSAGES: u32 = 20;
-/// The most messages that a line sends without pauses, if each needs a call of its own.
-const MAX_CALLS: u32 = 200;
-/// The most random bytes in all of these calls. They are a part of the run, which has to be saved.
-const MAX_RANDOM_BYTES: u64 = 100_000;
+/// The most requests of one line: a client remembers only its latest operations.
+const MAX_REQUESTS: u32 = 200;
 /// The longest that the console waits for a line that sleeps. A slower one goes on in the background.
 const MAX_FOREGROUND_WAIT: Span = Span::secs(20);
 /// The servers' `max_payload` in bytes. The CLI sends nothing larger.
 pub(super) const MAX_PAYLOAD: usize = 1 << 20;
-/// The size at which the subject, body and headers of a message stop growing. No server accepts that much.
-const MAX_FILLED_BYTES: usize = 2 * MAX_PAYLOAD;
 
 /// `nats pub`
 pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
@@ -38,16 +33,6 @@ pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Hand
     }
     let count = count(invocation);
     let sleep = invocation.span("sleep").filter(|sleep| *sleep > Span::ZERO && count > 1);
-    let random_bytes = invocation.random_bytes();
-    // Each message gets its own random text only within these limits, because it needs a call of its own.
-    let has_own_random_text = random_bytes > 0
-        && count <= MAX_CALLS
-        && random_bytes.saturating_mul(count.into()) <= MAX_RANDOM_BYTES;
-    if random_bytes > 0 && count > 1 && !has_own_random_text && sleep.is_none() {
-        run.hint(format!(
-            "With more than {MAX_CALLS} messages or 100 kB, all messages contain the same random text."
-        ));
-    }
     if sleep.is_some_and(|sleep| sleep.0.saturating_mul(count.into()) > MAX_FOREGROUND_WAIT.0) {
         run.hint(
             "Publishing continues while the clock runs, and you can type other commands. Ctrl+C \
@@ -58,7 +43,9 @@ pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Hand
     let prints_each = !invocation.is_on("quiet") && count <= MAX_LISTED_MESSAGES;
     let mut sent = u32::try_from(run.skipped).unwrap_or(count);
     let first = sent.saturating_add(1);
-    let result = if sleep.is_some() || has_own_random_text {
+    // A printed subject may contain the time of its message, which only a call of its own records.
+    let prints_own_subjects = prints_each && with_only_count(invocation.word(0)).is_none();
+    let result = if count == 1 || sleep.is_some() || prints_own_subjects {
         (first..=count).try_for_each(|n| {
             if n > first {
                 run.pause(sleep.unwrap_or(Span::ZERO));
@@ -68,15 +55,7 @@ pub(crate) fn publish(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Hand
                 .map(|()| sent = n)
         })
     } else {
-        let id_suffix = if count > 1 { COUNT_PLACEHOLDER } else { "" };
-        let values = FunctionValues {
-            count: COUNT_PLACEHOLDER,
-            id_suffix,
-            now: run.now(),
-            ..FunctionValues::default()
-        };
-        send(run, invocation, &|| filled(invocation, &values), count, prints_each)
-            .map(|()| sent = count)
+        send(run, invocation, &|| series(invocation), count, prints_each).map(|()| sent = count)
     };
     // This line replaces the real CLI's progress bar.
     if !invocation.is_on("quiet")
@@ -101,13 +80,13 @@ fn send(
     let draft = LazyCell::new(message);
     let print = |run: &mut HandlerRun<'_>, at: Time, n: u32| {
         if prints_each {
-            let numbered = numbered(&draft, n.into());
+            let numbered = draft.nth(n, at);
             let size = numbered.text.len();
             let subject = quoted(&numbered.subject);
             run.log_at(at, format!("Published {size} bytes to {subject}"));
         }
     };
-    if run.is_next_op_new() && draft.text.len() > MAX_PAYLOAD {
+    if run.is_next_op_new() && draft.nth(1, run.now()).text.len() > MAX_PAYLOAD {
         let stop = run.fail("nats: maximum payload exceeded");
         run.hint(
             "A message can be at most 1 MiB. An object store accepts larger data and splits it into chunks.",
@@ -211,10 +190,10 @@ pub(crate) fn request(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Hand
     };
     let is_endless = invocation.number("count").is_some_and(|count| count < 1);
     let count = if is_endless { u32::MAX } else { count(invocation) };
-    if count > MAX_CALLS {
-        run.hint(format!("At most {MAX_CALLS} requests. Type the command again for more."));
+    if count > MAX_REQUESTS {
+        run.hint(format!("At most {MAX_REQUESTS} requests. Type the command again for more."));
     }
-    for n in 1..=count.min(MAX_CALLS) {
+    for n in 1..=count.min(MAX_REQUESTS) {
         let message = nth_message(invocation, n, run.now());
         if !raw {
             run.log(format!("Sending request on {}", quoted(&message.subject)));
@@ -281,47 +260,33 @@ pub(super) fn draft(invocation: &Invocation) -> Draft {
         reply: invocation.text("reply").map(str::to_owned),
         headers: invocation.headers(),
         text: invocation.word(1).to_owned(),
-        padding: 0,
+        ..Draft::default()
     }
 }
 
-/// Returns the message of a line with its template functions filled in.
-fn filled(invocation: &Invocation, values: &FunctionValues<'_>) -> Draft {
-    let mut message = draft(invocation);
-    let mut rng = invocation.rng().fork(values.count);
-    let headers = message.headers.iter_mut().map(|(_, value)| value);
-    let mut earlier_bytes = 0;
-    for text in [&mut message.subject, &mut message.text].into_iter().chain(headers) {
-        let mut filled = String::new();
-        for (n, part) in text.split(LITERAL_BRACES).enumerate() {
-            // Each part can grow to megabytes, and such a message is refused anyway.
-            if earlier_bytes + filled.len() > MAX_FILLED_BYTES {
-                break;
-            }
-            filled.push_str(if n > 0 { "{{" } else { "" });
-            filled.push_str(&cli_template::fill(part, values, &mut rng));
-        }
-        earlier_bytes += filled.len();
-        *text = filled;
-    }
-    message
+/// Returns the message of a line as a template, which makes the same random text each time.
+fn template(invocation: &Invocation) -> Draft {
+    Draft { seed: Some(invocation.circumstances.seed), ..draft(invocation) }
 }
 
-/// Returns the n-th message of a line, which is sent at this time.
+/// Returns the draft for all messages of a line. It has a seed only if it needs one, because no code is shown
+/// for a call with a seed.
+fn series(invocation: &Invocation) -> Draft {
+    let template = template(invocation);
+    if template.texts().any(|text| with_only_count(text).is_none()) {
+        return template;
+    }
+    template.map_texts(|text| with_only_count(text).unwrap_or_default())
+}
+
+/// Returns the draft for the n-th message of a line, which is sent at this time.
 fn nth_message(invocation: &Invocation, n: u32, now: Time) -> Draft {
-    filled(invocation, &FunctionValues { count: &n.to_string(), now, ..FunctionValues::default() })
-}
-
-/// Returns the n-th message of a draft.
-fn numbered(message: &Draft, n: u64) -> Draft {
-    let fill = |text: &String| text.replace(COUNT_PLACEHOLDER, &n.to_string());
-    Draft {
-        subject: fill(&message.subject),
-        reply: message.reply.clone(),
-        headers: message.headers.iter().map(|(name, value)| (name.clone(), fill(value))).collect(),
-        text: fill(&message.text),
-        padding: message.padding,
+    let message = template(invocation).nth(n, now);
+    if !message.texts().any(|text| text.contains(COUNT_PLACEHOLDER)) {
+        return message;
     }
+    // The line has escaped the placeholder, and only a template can keep the client from replacing it.
+    Draft { seed: Some(0), ..message.map_texts(escape_template) }
 }
 
 /// Returns the value of `--count`, at least 1.

@@ -8,6 +8,8 @@ use crate::usage::UsageError;
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::nats::time::parse_duration;
 
+const SUBJECT: &str = "a subject such as orders.new";
+
 /// Checks a value that was typed.
 pub(crate) fn check(
     kind: ArgumentKind,
@@ -51,11 +53,8 @@ pub(crate) fn check(
             words,
             near: nearest(value, words.iter().copied()),
         }),
-        ArgumentKind::Subject
-            if subject::has_empty_token(value) || value.contains(char::is_whitespace) =>
-        {
-            wants("a subject such as orders.new")
-        }
+        ArgumentKind::Subject if !is_subject(value) => wants(SUBJECT),
+        ArgumentKind::SubjectTemplate if !is_subject(&without_calls(value)) => wants(SUBJECT),
         ArgumentKind::Token
             if value.is_empty()
                 || value.contains(|c: char| c.is_whitespace() || ".*>".contains(c)) =>
@@ -68,6 +67,22 @@ pub(crate) fn check(
         }
         _ => Ok(()),
     }
+}
+
+fn is_subject(value: &str) -> bool {
+    !subject::has_empty_token(value) && !value.contains(char::is_whitespace)
+}
+
+/// Returns a template with a letter in place of each `{{call}}`.
+fn without_calls(mut template: &str) -> String {
+    let mut plain = String::new();
+    while let Some((before, opened)) = template.split_once("{{")
+        && let Some((_call, after)) = opened.split_once("}}")
+    {
+        plain.extend([before, "x"]);
+        template = after;
+    }
+    plain + template
 }
 
 /// Returns a value with only the first digit of each of its numbers.

@@ -28,7 +28,9 @@ fn random_value(rng: &mut Rng, kind: ArgumentKind) -> &'static str {
         ArgumentKind::Object | ArgumentKind::File => &["hello.txt", "nope", "''"],
         ArgumentKind::Stream => &["ORDERS", "TASKS", "NOPE", "a.b"],
         ArgumentKind::Consumer => &["worker", "pusher", "nope", "a.b"],
-        ArgumentKind::Subject => &["orders.new", "tasks.x", "elsewhere"],
+        ArgumentKind::Subject | ArgumentKind::SubjectTemplate => {
+            &["orders.new", "tasks.x", "elsewhere"]
+        }
         ArgumentKind::Pattern | ArgumentKind::Subjects => {
             &["orders.*", "tasks.x", "'>'", "elsewhere"]
         }

@@ -85,6 +85,40 @@ fn each_message_has_its_own_time_and_random_text() {
 }
 
 #[test]
+fn no_message_of_a_large_count_is_a_duplicate() {
+    for function in ["{{Random 8 8}}", "{{ID}}", "{{UnixNano}}", "{{ .Count }}"] {
+        for flag in ["-J", ""] {
+            let mut console = TestConsole::after(&["nats s add A --subjects 'a.*'"]);
+            console.assert_done(&format!(
+                "nats pub {flag} 'a.{function}' '#{function}' --count 500 -H 'Nats-Msg-Id:{function}'"
+            ));
+            console.wait(Span::secs(1));
+            console.assert_output(
+                "nats s info A --json",
+                &[r#""messages": 500,"#, r#""num_subjects": 500,"#],
+            );
+            let bodies = console.bodies("A");
+            assert_ne!(bodies[0], bodies[1]);
+        }
+    }
+}
+
+#[test]
+fn random_text_counts_towards_the_limits_of_a_command() {
+    let mut console = TestConsole::new();
+    console.assert_fails("nats pub a '{{Random 1 100000}}' --count 10000", "at most 64 MiB");
+    console.assert_fails("nats pub 'a.{{Random 1 5000}}' x --count 100", "4096");
+}
+
+#[test]
+fn a_placeholder_is_stored_as_typed_in_a_key_and_if_it_is_escaped() {
+    let mut console = TestConsole::after(&["nats kv add b", "nats kv put b k '{{Count}}'"]);
+    console.assert_output("nats kv get b k --raw", &["{{Count}}"]);
+    console.assert_done(r#"nats pub -J orders.a '#{{"{{"}}Count}} {{Count}}'"#);
+    assert_eq!(console.bodies("ORDERS"), ["#{{Count}} 1"]);
+}
+
+#[test]
 fn a_slow_publisher_goes_on_for_longer_than_its_client_remembers() {
     let mut console = TestConsole::new();
     console.assert_output("nats s add A --subjects a --max-msgs 2", &[]);

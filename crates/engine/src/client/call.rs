@@ -19,7 +19,7 @@ pub enum Call {
     Publish {
         /// The template of each message.
         message: Draft,
-        /// The number of messages. In subject, headers and text `{{Count}}` becomes 1, 2, 3 …
+        /// The number of messages. Each is made by [`Draft::nth`].
         #[serde(default = "one")]
         count: u32,
     },

@@ -1,6 +1,6 @@
 //! Checks calls before anything is sent.
 
-use crate::kernel::Span;
+use crate::kernel::{Span, Time};
 use crate::nats::limits::{self, MAX_HEADERS, check_subject};
 use crate::nats::subject::{has_empty_token, is_valid_pattern};
 
@@ -24,11 +24,11 @@ pub(super) fn check(call: &Call) -> Result<(), InvalidCall> {
         Call::Publish { message, count } | Call::JsPublish { message, count, .. } => {
             check_count("publish", *count)?;
             check_total_size(message, *count)?;
-            check_publish_subject(&message.subject)
+            check_subject_of(message)
         }
         Call::Request { message, .. } => {
             check_message(message)?;
-            check_publish_subject(&message.subject)
+            check_subject_of(message)
         }
         Call::Api { subject, body } => {
             check_message_size((subject.len() + body.len()) as u64)?;
@@ -142,6 +142,19 @@ fn check_message_size(bytes: u64) -> Result<(), InvalidCall> {
     }
     let found = bytes.div_ceil(1 << 20);
     Err(format!("a message can be at most {} MiB, not {found} MiB", MAX_MESSAGE_BYTES >> 20).into())
+}
+
+/// Checks the subject of a draft. That of a template is checked for its longest form, and for the first
+/// message.
+fn check_subject_of(message: &Draft) -> Result<(), InvalidCall> {
+    let Draft { subject, seed: seed @ Some(_), .. } = message else {
+        return check_publish_subject(&message.subject);
+    };
+    let longest = usize::try_from(message.max_len(subject)).unwrap_or(usize::MAX);
+    limits::check_count("a subject", longest, limits::MAX_SUBJECT_BYTES, "bytes")
+        .map_err(|limit| limit.to_string())?;
+    let template = Draft { subject: subject.clone(), seed: *seed, ..Draft::default() };
+    check_publish_subject(&template.nth(1, Time::default()).subject)
 }
 
 fn check_publish_subject(subject: &str) -> Result<(), InvalidCall> {

@@ -8,16 +8,19 @@ use crate::nats::time::{rfc3339, utc};
 use super::template::{Placeholder, Scanner};
 
 /// The length in bytes at which a text stops growing. It is more than a server accepts by default.
-const MAX_TEXT_LEN: usize = 2 << 20;
+pub(super) const MAX_TEXT_LEN: usize = 2 << 20;
+/// The most bytes that a function other than `Random` makes in a published message: those of an ID.
+const MAX_VALUE_LEN: u64 = 22;
+/// The placeholder for the number of a message, which every [`super::Draft`] may have.
+pub const COUNT_PLACEHOLDER: &str = "{{Count}}";
+/// The call that prints `{{`.
+const QUOTED_BRACES: &str = r#""{{""#;
 
 /// The values for the functions in one message.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FunctionValues<'a> {
     /// The text for `{{Count}}`.
     pub count: &'a str,
-    /// The text after each `{{ID}}`. It keeps ids distinct when one filled text is the template of several
-    /// messages.
-    pub id_suffix: &'a str,
     /// The time of the message.
     pub now: Time,
     /// The request, if the message is a reply.
@@ -37,6 +40,27 @@ pub fn fill(text: &str, values: &FunctionValues<'_>, rng: &mut Rng) -> String {
         filled.push_str(&evaluate(call, values, rng).unwrap_or_else(|| format!("{{{{{call}}}}}")));
     }
     filled + scanner.rest
+}
+
+/// Returns a text with [`COUNT_PLACEHOLDER`] for every spelling of `Count`. Returns `None` if the text calls
+/// any other function.
+pub fn with_only_count(text: &str) -> Option<String> {
+    let mut simple = String::new();
+    let mut scanner = Scanner { rest: text };
+    for Placeholder { before, call } in &mut scanner {
+        simple.push_str(before);
+        simple.push_str(match without_dots(call) {
+            "Count" | "Cnt" => COUNT_PLACEHOLDER,
+            QUOTED_BRACES => "{{",
+            _ => return None,
+        });
+    }
+    Some(simple + scanner.rest)
+}
+
+/// Returns the most bytes that a text of a published message can have once it is filled in.
+pub(super) fn max_len(text: &str) -> u64 {
+    text.len() as u64 + random_bytes(text) + MAX_VALUE_LEN * text.matches("{{").count() as u64
 }
 
 /// Returns the most bytes that the calls of `Random` in a text can make.
@@ -61,7 +85,8 @@ fn evaluate(call: &str, values: &FunctionValues<'_>, rng: &mut Rng) -> Option<St
     let words: Vec<&str> = without_dots(call).split_whitespace().collect();
     Some(match words[..] {
         ["Count" | "Cnt"] => values.count.to_owned(),
-        ["ID" | "UUID"] => nuid(rng) + values.id_suffix,
+        ["ID" | "UUID"] => nuid(rng),
+        [QUOTED_BRACES] => "{{".to_owned(),
         ["Unix"] => (now.unix_ns() / 1_000_000_000).to_string(),
         ["UnixNano"] => now.unix_ns().to_string(),
         ["TimeStamp"] => rfc3339(Time(now.nanos() / SECOND * SECOND)),

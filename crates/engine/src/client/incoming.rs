@@ -216,13 +216,8 @@ impl Client {
                     let count = received.saturating_sub(1).to_string();
                     let request = String::from_utf8_lossy(&payload);
                     let now = op.cx.now();
-                    let values = FunctionValues {
-                        count: &count,
-                        id_suffix: "",
-                        now,
-                        request: Some(&request),
-                        subject,
-                    };
+                    let values =
+                        FunctionValues { count: &count, now, request: Some(&request), subject };
                     cli_template::fill(body, &values, op.cx.rng())
                 });
                 let payload = filled.map_or(payload, Into::into);

@@ -88,8 +88,9 @@ impl Client {
         id: OpId,
     ) -> Option<(OpenOp<'a>, &'a mut OpStates, &'a mut Backups)> {
         let record = self.ops.get_mut(&id).filter(|record| record.outcome.is_none())?;
-        let OpRecord { call, progress, states, .. } = record;
-        let op = OpenOp { id, call, progress, connection: &mut self.connection, cx };
+        let OpRecord { call, progress, states, part_of, .. } = record;
+        let is_step = part_of.is_some();
+        let op = OpenOp { id, call, is_step, progress, connection: &mut self.connection, cx };
         Some((op, states, &mut self.backups))
     }
 
@@ -116,7 +117,7 @@ impl Client {
             }
             Call::JsPublish { message, .. } => return op.publish_next(message),
             Call::Request { message, timeout, .. } => {
-                return op.request(message.fill(1, None), *timeout);
+                return op.request(message.nth(1, op.cx.now()).into_message(), *timeout);
             }
             Call::Api { subject, body } => {
                 let message = Message::new(subject.as_str(), body.clone());

@@ -59,6 +59,8 @@ impl OpProgress {
 pub(super) struct OpenOp<'a> {
     pub(super) id: OpId,
     pub(super) call: &'a Call,
+    /// True if it is a step of another operation.
+    pub(super) is_step: bool,
     pub(super) progress: &'a mut OpProgress,
     pub(super) connection: &'a mut Connection,
     pub(super) cx: &'a mut Context<'a>,

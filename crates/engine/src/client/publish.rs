@@ -23,6 +23,12 @@ pub(super) fn is_error(ack: &Message) -> bool {
     ApiError::in_response(&ack.payload).is_some()
 }
 
+/// Returns the n-th message of a publish. A step of another operation sends the caller's data, such as the
+/// value of a key, in which nothing is a placeholder.
+fn nth_message(draft: &Draft, n: u32, now: Time, is_step: bool) -> Message {
+    if is_step { draft.clone() } else { draft.nth(n, now) }.into_message()
+}
+
 impl OpRecord {
     /// Returns when it began to wait for the ack of a publish, and when it will time out; none unless it
     /// waits for one.
@@ -96,14 +102,14 @@ impl Client {
     pub(crate) fn unsent_message(&self, op: OpId) -> Option<Message> {
         let record = self.ops.get(&op).filter(|record| record.progress.waits_for_connection)?;
         let Call::JsPublish { message, .. } = &*record.call else { return None };
-        Some(message.fill(1, None))
+        Some(nth_message(message, 1, record.started, record.part_of.is_some()))
     }
 }
 
 impl OpenOp<'_> {
     /// Publishes the current message, and waits for its acknowledgement.
     pub(super) fn publish_next(&mut self, message: &Draft) {
-        let message = message.fill(self.progress.done + 1, None);
+        let message = nth_message(message, self.progress.done + 1, self.cx.now(), self.is_step);
         self.progress.ack_wait = Some(self.cx.now()..self.cx.now() + self.call.timeout());
         self.request(message, self.call.timeout());
     }

@@ -61,7 +61,7 @@ impl OpenOp<'_> {
         let index = self.progress.sent;
         self.progress.sent += 1;
         Some(match self.call {
-            Call::Publish { message, .. } => message.fill(index + 1, None),
+            Call::Publish { message, .. } => message.nth(index + 1, self.cx.now()).into_message(),
             Call::Upload(upload) => {
                 let hasher = self.progress.hasher.get_or_insert_default();
                 let message = upload.message(u64::from(index), hasher);

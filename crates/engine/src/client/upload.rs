@@ -61,7 +61,7 @@ impl Upload {
             && n >= self.pieces()
         {
             let text = last.text.replace(DIGEST, &hasher.clone().finish());
-            return Draft { text, ..last.clone() }.fill(1, None);
+            return Draft { text, ..last.clone() }.into_message();
         }
         let size = u64::from(self.piece.max(1));
         let chunk = self.content.piece(n * size, size);
