@@ -53,20 +53,14 @@ fn altered_expectations_are_noticed() {
     }
 }
 
-/// `docs/simplified.md` lists every nats-server bug in `known.json`; `index.html` lists those that users may
-/// meet.
+/// The search for differences passes over those in `known.json`, so users must be told of each.
 #[test]
-fn the_documents_and_the_page_tell_which_bugs_are_not_copied() {
+fn each_difference_that_the_search_accepts_is_documented() {
     let text = read_text("tests/conformance/known.json");
     let known: Vec<serde_json::Value> = serde_json::from_str(&text).unwrap();
-    let about = |bug: &serde_json::Value| bug["about"].as_str().unwrap().to_owned();
-    let doc_list: String = known.iter().map(|bug| format!("- {}\n", about(bug))).collect();
-    assert!(
-        read_text("docs/simplified.md").ends_with(&format!("\n\n{doc_list}")),
-        "in docs/simplified.md:\n{doc_list}"
-    );
-    let page = known.iter().filter(|bug| bug["page"] == true);
-    let page: String = page.map(|bug| format!("          <li>{}</li>\n", about(bug))).collect();
-    let list = format!("        <ul>\n{page}        </ul>\n");
-    assert!(read_text("index.html").contains(&list), "in index.html:\n{list}");
+    let document = read_text("docs/simplified.md");
+    for bug in known {
+        let about = bug["about"].as_str().unwrap();
+        assert!(document.contains(about), "docs/simplified.md lacks: {about}");
+    }
 }

@@ -16,7 +16,7 @@ pub(crate) fn HelpDialog(
     #[prop(optional)]
     characters: Option<RwSignal<bool>>,
 ) -> impl IntoView {
-    // The list of simplifications is plain prose in the page's HTML. It is moved into the dialog.
+    // The site writes the beginning of docs/simplified.md into the page's HTML. It is moved into the dialog.
     let container = NodeRef::<Div>::new();
     Effect::new(move |_| {
         if let Some((container, list)) =

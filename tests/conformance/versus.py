@@ -35,8 +35,8 @@ SHRINKING = 240
 
 
 def known():
-    """The list of known differences. `seen` is a pattern for what the engine's replay tells of one; those
-    without it do not come up, because the histories avoid them."""
+    """The known differences that the histories cannot avoid. `seen` is a pattern for what the engine's
+    replay tells of one."""
     with open(os.path.join(HERE, "known.json"), encoding="utf-8") as f:
         return json.load(f)
 
@@ -119,9 +119,7 @@ class Versus:
         return "unsteady", latest
 
     def reason(self, difference):
-        return next(
-            (k for k in self.known if "seen" in k and re.search(k["seen"], difference.text, re.S)), None
-        )
+        return next((k for k in self.known if re.search(k["seen"], difference.text, re.S)), None)
 
     def one(self, seed):
         if time.monotonic() > self.end:

@@ -142,7 +142,7 @@ test("each kind of link on the start page gives what its label promises", { tag:
     await expect(page.locator(":target > h2")).toContainText(await link.innerText());
     await expect(page.locator(":target > h2")).toBeInViewport();
   });
-  await openDialog("What is simplified", "#simplified-button", "nats-server");
+  await openDialog("What is simplified", "#simplified-button", "Where a real server loses messages");
   await openDialog("Download lessons", "#package-button", "Download the zip");
   await openDialog("Download this site", "#site-button", "Download the zip");
 

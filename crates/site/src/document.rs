@@ -5,6 +5,8 @@ use maud::{Html, html};
 use windtunnel_model::ViewModel;
 use windtunnel_shapes::svg::{PREVIEW_HEIGHT, PREVIEW_WIDTH};
 
+use crate::help;
+
 /// The folder of the pictures.
 pub(crate) const STILLS: &str = "stills";
 /// The file of the start page.
@@ -48,6 +50,8 @@ impl Page {
             replace(&mut html, "<p id=\"no-script\"", "</p>", "")?;
         }
         replace(&mut html, "<title>", "</title>", &self.head(url).into_string())?;
+        let simplified = if self.is_guide() { String::new() } else { help::simplified()? };
+        replace(&mut html, "<!-- simplified", "-->", &protect_code(&simplified))?;
         replace(&mut html, "<!-- still", "-->", &protect_code(&self.body))?;
         Ok(html)
     }

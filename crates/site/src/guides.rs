@@ -12,7 +12,8 @@ pub(crate) struct Guide {
     pub(crate) name: &'static str,
     /// Its subject, in a few words.
     pub(crate) about: &'static str,
-    text: &'static str,
+    /// Its Markdown.
+    pub(crate) text: &'static str,
 }
 
 /// Defines a guide by the name of its file in `docs/`, and its subject.
@@ -38,12 +39,15 @@ pub(crate) const FIRST: &[Guide] = &[
     guide!("figures", "one idea in your own page, with your own captions"),
 ];
 
+/// The guide whose beginning is also in the help.
+pub(crate) const SIMPLIFIED: Guide = guide!("simplified", "the known differences from nats-server");
+
 const REFERENCE: &[Guide] = &[
     guide!("glossary", "JetStream terms and the symbols on the stage"),
     guide!("embedding", "embeds, their events, SCORM and self-hosting"),
     guide!("lessons", "all blocks, controls, faults and conditions"),
     guide!("programs", "Python and JavaScript in the page"),
-    guide!("simplified", "the known differences from nats-server"),
+    SIMPLIFIED,
     guide!("limits", "how large a run, a link or a lesson can be"),
     guide!("accessibility", "what was tested, and what falls short"),
     guide!("bridge", "a port for real clients"),

@@ -9,6 +9,7 @@ mod document;
 mod figure;
 mod guide_pictures;
 mod guides;
+mod help;
 mod markdown;
 mod own_design;
 mod picture;

@@ -72,7 +72,7 @@ def _(c):
     """A work queue of three copies keeps the message of a deleted worker, although a stream has sourced
     it."""
     # the real server loses it if it checks its consumers, as it does some seconds after their start
-    # (known.json)
+    # (docs/simplified.md)
     copied(c, "workqueue", SOURCE, wait=12000, num_replicas=3)
     c.api("CONSUMER.DELETE.Q.W")
     next_worker(c)

@@ -11,9 +11,9 @@ class Faults:
 
     def restart(self):
         """The only server stops and starts."""
-        # the first update of a consumer is answered with what it was at the start (known.json)
+        # the first update of a consumer is answered with what it was at the start (docs/simplified.md)
         self.stale = set(self.consumers)
-        # messages that were removed can come back after a crash, and IDs be forgotten (known.json)
+        # messages that were removed can come back after a crash, and IDs be forgotten (docs/simplified.md)
         can_crash = not self.removed and self.config.get("retention", "limits") == "limits"
         how = self.r.choice(("stop_server", "kill_server")) if can_crash else "stop_server"
         # what consumers know reaches the disk a moment later

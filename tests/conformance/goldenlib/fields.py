@@ -101,7 +101,7 @@ STREAM = {
     ),
     "republish": (
         [{"src": ">", "dest": "r.>"}, {"src": "s.a", "dest": "r.a", "headers_only": True}, {"dest": "r.>"}],
-        # not without a destination (known.json)
+        # not without a destination (docs/simplified.md)
         [{"src": ">", "dest": ">"}, {"src": "x.y", "dest": "r.y"}, {"src": "s.*", "dest": "r.*"}],
     ),
     "allow_direct": FLAG,

@@ -143,9 +143,9 @@ class History(Moves, Faults, Copies, Stores):
     def update(self):
         """An update changes one or two things, as people do."""
         options = self.stream_options()
-        del options["first_seq"]  # deletes everything at the next restart (known.json)
+        del options["first_seq"]  # deletes everything at the next restart (docs/simplified.md)
         if self.config["retention"] == "interest":
-            del options["duplicate_window"]  # IDs can be forgotten (known.json)
+            del options["duplicate_window"]  # IDs can be forgotten (docs/simplified.md)
         # what had to go can come back after a crash, too
         self.removed |= any(name.startswith("max_") for name in self.config)
         for name in self.r.sample(sorted(options), self.r.randint(1, 2)):
@@ -157,7 +157,7 @@ class History(Moves, Faults, Copies, Stores):
                 self.config[name] = self.r.choice(value) if isinstance(value, list) else value
         if self.chance(0.95):
             self.config = allowed(self.config)
-        # not the retention: consumers without acks go by the old one (known.json)
+        # not the retention: consumers without acks go by the old one (docs/simplified.md)
         return [call("update", "S", ["s.*"], **self.config)]
 
     def expire(self):
@@ -193,7 +193,7 @@ class History(Moves, Faults, Copies, Stores):
                 0.05,
             )
         )
-        if not self.three:  # a stream with copies can stop answering (known.json)
+        if not self.three:  # a stream with copies can stop answering (docs/simplified.md)
             h.update(self.some({"Nats-Expected-Last-Msg-Id": self.ids}, 0.05))
         self.removed |= "Nats-Rollup" in h
         return h or None
@@ -234,7 +234,7 @@ class History(Moves, Faults, Copies, Stores):
         ]
 
     def purge(self):
-        # not keep alone: pending counts can be wrong then (known.json)
+        # not keep alone: pending counts can be wrong then (docs/simplified.md)
         request = self.r.choice(
             (
                 None,
@@ -322,7 +322,7 @@ class History(Moves, Faults, Copies, Stores):
             },
             0.12,
         )
-        # one that had a filter keeps one: without, it would receive nothing (known.json)
+        # one that had a filter keeps one: without, it would receive nothing (docs/simplified.md)
         filters = [
             {"filter_subject": r.choice(SUBJECTS)},
             {"filter_subjects": ["s.a", "s.b"]},
@@ -338,7 +338,7 @@ class History(Moves, Faults, Copies, Stores):
             config.update(self.some({"max_waiting": [1, 2], "max_batch": [2], "mem_storage": True}, 0.12))
             # not last_per_subject, which pauses at a message that was deleted, nor a start that is yet to
             # come: a restart forgets it, purges count what lies before it, and it can cost a stream its
-            # messages (known.json)
+            # messages (docs/simplified.md)
             config.update(
                 r.choice(
                     ({},) * 5

@@ -82,7 +82,7 @@ class InFlight(Moves):
             0.4,
         )
         config.update(self.some({"allow_msg_ttl": True}, 0.7))
-        # not discard new: a full stream refuses markers, and its messages stay (known.json)
+        # not discard new: a full stream refuses markers, and its messages stay (docs/simplified.md)
         config.update(self.some({"max_msgs": [4, 8]}, 0.15))
         self.starts_without_history = config.get("max_msgs_per_subject") == 1
         replicas = 3 if self.three else 1
@@ -159,7 +159,7 @@ class InFlight(Moves):
         config.update(self.some({"max_deliver": [1, 2, 3], "max_ack_pending": [1, 2, 4]}, 0.25))
         if self.retention == "workqueue" or self.chance(0.25):
             config["filter_subject"] = FILTERS[name]
-        # not without acks: such a consumer goes by the old retention (known.json)
+        # not without acks: such a consumer goes by the old retention (docs/simplified.md)
         # not all with one message per subject: what a marker acknowledges is a race (docs/simplified.md)
         if self.retention != "workqueue" and self.chance(0.2) and not self.starts_without_history:
             config["ack_policy"] = "all"

@@ -129,7 +129,7 @@ class Operations(Moves):
         subject = self.r.choice(SUBJECTS)
         self.filters.setdefault(
             name, subject
-        )  # without one from now on, it would receive nothing (known.json)
+        )  # without one from now on, it would receive nothing (docs/simplified.md)
         return [
             self.let_settle(),
             self.change("S." + name, {"filter_subject": subject}, mask=self.answer),
@@ -214,7 +214,7 @@ class Operations(Moves):
         ]
 
     def edit_copy(self):
-        # not without a filter: a consumer that loses its own receives nothing (known.json)
+        # not without a filter: a consumer that loses its own receives nothing (docs/simplified.md)
         origin = dict(self.origin(), filter_subject=self.r.choice(("s.a", "s.b", "s.*")))
         fields = {self.copied: origin if self.copied == "mirror" else [origin]}
         if self.three and self.chance(0.6):
@@ -316,7 +316,7 @@ class Operations(Moves):
         self.can_fail = False
         if not self.durable:  # what is in memory would be gone
             return self.read()
-        self.answer = {"json": {"$any": True}}  # its state at the start (known.json)
+        self.answer = {"json": {"$any": True}}  # its state at the start (docs/simplified.md)
         region = self.r.choice(self.regions)
         out = [
             self.let_settle(),

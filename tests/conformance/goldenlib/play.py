@@ -53,17 +53,17 @@ class Player(Recorder):
             if share_cluster or len(self.source["topology"]["clusters"]) > 2:
                 return {"$unordered": out}
         if key == "state" and isinstance(v, dict) and v.get("deleted") == [0]:
-            # the real server says so of an empty stream (known.json); that is no reason to end a history
+            # the real server says so of an empty stream (docs/simplified.md); the history goes on
             out.update(deleted={"$optional": out["deleted"]}, num_deleted={"$optional": out["num_deleted"]})
         if not self.alone and self.limited and isinstance(v, dict) and v.get("num_ack_pending"):
             # what comes first there: that a message had to go for a new one, or that the new one is delivered
             out["ack_floor"]["stream_seq"] = {"$int": [0, v["delivered"]["stream_seq"]]}
         if not self.alone and self.changes and key in ("delivered", "ack_floor") and not v["consumer_seq"]:
-            out["stream_seq"] = {"$int": True}  # a new leader may find another start (known.json)
+            out["stream_seq"] = {"$int": True}  # a new leader may find another start (docs/simplified.md)
         if key == "state" and isinstance(v, dict) and str(v.get("last_ts")).startswith("1754-"):
-            out["last_ts"] = {"$any": True}  # there was none yet (known.json)
+            out["last_ts"] = {"$any": True}  # there was none yet (docs/simplified.md)
         if key == "state" and not self.alone and self.changes and v.get("messages") == 0:
-            out["last_ts"] = {"$any": True}  # lost when an empty stream moves (known.json)
+            out["last_ts"] = {"$any": True}  # lost when an empty stream moves (docs/simplified.md)
         if key == "state" and isinstance(v, dict) and v.get("last_seq") == 0:
             out["first_seq"] = {"$int": [0, 1]}  # which one depends on what was asked of the empty stream
         return out

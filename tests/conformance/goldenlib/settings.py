@@ -142,9 +142,9 @@ class Settings(Moves):
         fields = self.stream_fields(name, self.r.randint(1, 2))
         if self.chance(0.2):
             fields[self.r.choice(sorted(self.asked) + ["mirror", "sources"])] = None
-        fields.pop("first_seq", None)  # deletes everything at the next restart (known.json)
+        fields.pop("first_seq", None)  # deletes everything at the next restart (docs/simplified.md)
         if name == "S" and fields.get("retention") in ("limits", "interest", None):
-            fields.pop("retention", None)  # consumers without acks go by the old one (known.json)
+            fields.pop("retention", None)  # consumers without acks go by the old one (docs/simplified.md)
         moving = MOVING if self.three or name == "M" else None
         out = [self.let_settle(), self.change(name, fields, mask=moving), self.let_settle()]
         if self.three and {"num_replicas", "placement"} & set(fields):
@@ -152,7 +152,7 @@ class Settings(Moves):
         return out
 
     def headers(self):
-        # a stream with replicas can stop answering (known.json)
+        # a stream with replicas can stop answering (docs/simplified.md)
         without = ("Nats-Expected-Last-Msg-Id",) * self.three
         if {"max_msg_size", "max_bytes"} & set(
             self.asked
@@ -238,7 +238,7 @@ class Settings(Moves):
             config["deliver_subject"] = "in.P" if name == "P" else "nobody"
         config.update(self.consumer_fields(name, self.r.randint(1, 5 if name == "X" else 3)))
         if name in self.filtered - {"X"} and "filter_subjects" not in config:
-            config.setdefault("filter_subject", "s.*")  # without, it would receive nothing (known.json)
+            config.setdefault("filter_subject", "s.*")  # without, it gets nothing (docs/simplified.md)
         if name == "X" and config.get("deliver_subject") == "in.P":
             config["deliver_subject"] = "nobody"
         body = {
