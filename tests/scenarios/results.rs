@@ -127,15 +127,34 @@ fn a_frame_that_a_fault_sends_twice_is_one_message() {
     }
 }
 
+/// Publishes a message with the ID 17, and waits for its ack.
+fn publish_with_id(cluster: &mut Cluster, wire: Wire, subject: &str, payload: &str) {
+    cluster.wire(wire).publish_with(subject, Some("_INBOX.1"), &[("Nats-Msg-Id", "17")], payload);
+    cluster.run_for(Span::secs(1));
+}
+
 #[test]
 fn a_message_id_is_stored_twice_only_after_the_duplicate_window() {
-    let mut cluster =
-        Cluster::with_servers(3).stream("S", &format!(r#"{R3},"duplicate_window":10000000000"#));
-    cluster.client(APP).publish_to("s.x", 2, &[("Nats-Msg-Id", "a")]);
+    let (mut cluster, wire) = with_wire(r#""duplicate_window":10000000000"#);
+    publish_with_id(&mut cluster, wire, "s.x", "order");
+    publish_with_id(&mut cluster, wire, "s.x", "order");
     assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1)]);
     cluster.run_for(Span::secs(30));
-    cluster.client(APP).publish_to("s.x", 1, &[("Nats-Msg-Id", "a")]);
+    publish_with_id(&mut cluster, wire, "s.x", "order");
     assert_eq!(counts(&cluster), [(Published, 1), (Acknowledged, 1), (StoredTwice, 1)]);
+}
+
+#[test]
+fn other_content_with_a_known_id_counts_as_dropped_until_it_is_stored() {
+    for (subject, payload) in [("s.x", "invoice"), ("s.y", "order")] {
+        let (mut cluster, wire) = with_wire(r#""duplicate_window":10000000000"#);
+        publish_with_id(&mut cluster, wire, "s.x", "order");
+        publish_with_id(&mut cluster, wire, subject, payload);
+        assert_eq!(counts(&cluster), [(Published, 2), (Acknowledged, 2), (DroppedAsDuplicate, 1)]);
+        cluster.run_for(Span::secs(30));
+        publish_with_id(&mut cluster, wire, subject, payload);
+        assert_eq!(counts(&cluster), [(Published, 2), (Acknowledged, 2)]);
+    }
 }
 
 #[test]

@@ -38,16 +38,18 @@ pub struct AppCount {
     pub apps: Vec<ProcId>,
 }
 
-/// The number of a region's messages with one kind of harm. A click lists them.
+/// The number of messages with one kind of harm in a stream, or in several. A click lists them.
 #[derive(Debug, Clone, PartialEq)]
 pub struct HarmBadge {
     /// The kind of harm.
     pub count: Count,
-    /// A stream with such harm that is not shown. A click then selects it instead, which shows it.
+    /// The number of messages.
+    pub messages: u64,
+    /// The first of its streams, if they are not shown. A click then selects it instead, which shows it.
     pub hidden_stream: Option<Entity>,
     /// The red plate: "2 removed unread".
     pub pill: Pill,
-    /// Its full text, for which the plate may have no room.
+    /// Its full text. If the region has several streams, that names the harmed one: "ORDERS: 2 lost".
     pub text: String,
     /// The region, the text and the effect of pressing, in words.
     pub a11y: String,

@@ -51,7 +51,8 @@ pub struct StreamRow {
     pub badge: Option<Pill>,
     /// The words between and below its cells: "older", and the numbers of ticks.
     pub range_labels: Vec<Label>,
-    /// The red plate for lost messages whose sequences it has given to others.
+    /// The red plate for harmed messages without a sequence: lost ones whose sequences it has given to
+    /// others, or ones that it has dropped for their IDs.
     pub lost_plate: Option<Rect>,
     /// The places of its cells and ranges, from left to right. With replicas, those of the best one.
     pub columns: Vec<Column>,

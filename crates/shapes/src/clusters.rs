@@ -53,8 +53,9 @@ pub(crate) fn warning(cluster: &ClusterPanel) -> Option<Shape> {
 
 /// Draws the badges that count a cluster's harm. They belong in the top layer too.
 pub(crate) fn harm_badges(cluster: &ClusterPanel) -> impl Iterator<Item = Shape> {
-    cluster.harm.iter().map(|badge| {
+    cluster.harm.iter().enumerate().map(|(index, badge)| {
         let name = badge.count.name();
+        let nth = cluster.harm[..index].iter().filter(|it| it.count == badge.count).count();
         let rect = badge.pill.rect;
         let button = Shape::rect("harm-badge__plate", rect, rect.h / 2.0).button(&badge.a11y);
         let (attribute, target) = match &badge.hidden_stream {
@@ -62,7 +63,7 @@ pub(crate) fn harm_badges(cluster: &ClusterPanel) -> impl Iterator<Item = Shape>
             None => ("data-harm", name.to_owned()),
         };
         Shape::group("harm-badge")
-            .key(format!("harm {} {name}", cluster.entity.id()))
+            .key(format!("harm {} {name} {nth}", cluster.entity.id()))
             .attr(attribute, target)
             .child(button)
             .child(Shape::label(&badge.pill.label))

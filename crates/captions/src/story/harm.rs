@@ -47,6 +47,11 @@ impl Story {
                 _ => "were ",
             };
             out = out.text(if n == 0 { ". Also, " } else { ", and " });
+            if kind.count == Count::Missed {
+                out = add_stream(out, world, &kind.stream)
+                    .text(&format!(" missed {}", spelled(number)));
+                continue;
+            }
             out = out.text(&format!("{} {verb}{}", spelled(number), kind.count.state()));
             if kind.stream != worst.kind.stream {
                 out = add_stream(out.text(" in "), world, &kind.stream);

@@ -1,8 +1,9 @@
-//! The words at the left end of a row: for the messages that have left it, and for lost ones whose sequences
-//! are in use again.
+//! The words at the left end of a row: for the messages that have left it, and for harmed ones that have no
+//! sequence.
 
 use std::ops::RangeInclusive;
 
+use windtunnel_engine::world::results::{Count, Dropped};
 use windtunnel_model::{Anchor, Label, Point, Rect, TextStyle, Tone};
 use windtunnel_query::streams::stream_content::last_seq;
 use windtunnel_text::grouped;
@@ -14,18 +15,58 @@ use super::sequences::Sequences;
 pub(super) const OLDER: &str = "older";
 /// The most messages of a range whose reasons for removal are compared.
 const MAX_REASONS_LOOKED_UP: u64 = 20;
-/// The width of the plate for lost messages whose sequences are used again.
-pub(super) const REUSED_WIDTH: f64 = 96.0;
+/// The width of the plate for harmed messages that have no cell.
+pub(super) const PLATE_WIDTH: f64 = 96.0;
 /// The distance between two lines of a range's words.
 const LINE_HEIGHT: f64 = 15.0;
 
+/// Returns whether a row needs a plate for messages that have no cell: lost ones whose sequences are in use
+/// again, or ones that were dropped for their IDs.
+pub(super) fn needs_plate(sequences: &Sequences<'_>) -> bool {
+    sequences.reused().next().is_some() || sequences.harm.affected(Count::DroppedAsDuplicate) > 0
+}
+
+/// Returns the words on that plate; none if this row has no such messages.
+pub(super) fn plate_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
+    reused_labels(sequences, rect).or_else(|| dropped_labels(sequences, rect))
+}
+
+/// Returns the words for the messages that the stream has dropped for their IDs; none if there are none. For a
+/// single one, the second line has the ID and the message that had that ID first.
+fn dropped_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
+    let style = TextStyle::Strong;
+    let (world, stream) = (sequences.cx.world(), sequences.owner.key());
+    let harm = world
+        .harms()
+        .find(|it| it.kind.count == Count::DroppedAsDuplicate && it.kind.stream == stream)?;
+    let mut lines = vec![format!("{} dropped", grouped(harm.messages))];
+    if let Some(Dropped { id, earlier, .. }) = world.latest_harmed(harm).and_then(|it| it.dropped())
+        && rect.h >= 2.0 * LINE_HEIGHT
+    {
+        let seq = earlier.seq;
+        let texts = if harm.messages == 1 {
+            vec![format!("ID {id} of #{seq}"), format!("ID of #{seq}")]
+        } else {
+            vec!["reused IDs".to_owned()]
+        };
+        lines.extend(texts.into_iter().find(|text| style.width(text) + 4.0 <= rect.w));
+    }
+    Some(stacked(lines, rect, style, Tone::Fault))
+}
+
 /// Returns the words for the lost messages whose sequences the stream has given to others; none if there are
 /// none.
-pub(super) fn reused_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
+fn reused_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
     let style = TextStyle::Strong;
-    let range = sequences.reused().next()?..=sequences.reused().next_back()?;
+    let range = sequences.reused().min()?..=sequences.reused().max()?;
     let lost = sequences.reused().count() as u64;
-    let mut lines = vec![format!("{} lost", grouped(lost))];
+    // The badge counts all lost messages, so a smaller number must say that it is a part.
+    let heading = match sequences.lost_count() {
+        all if all == lost => format!("{} lost", grouped(lost)),
+        all => format!("{} of {} lost", grouped(lost), grouped(all)),
+    };
+    let is_too_wide = lost < sequences.lost_count() && style.width(&heading) + 4.0 > rect.w;
+    let mut lines = vec![if is_too_wide { "some lost".to_owned() } else { heading }];
     let former = format!("{} {}", if lost == 1 { "was" } else { "were" }, numbers(&range));
     let is_whole_range = range.end() - range.start() + 1 == lost;
     if is_whole_range && rect.h >= 2.0 * LINE_HEIGHT && style.width(&former) + 4.0 <= rect.w {

@@ -79,9 +79,9 @@ pub(super) fn draw<'a>(
     let inset = CELL_GAP.min((rect.h - 16.0) / 2.0);
     let mut line = Rect::new(rect.x + indent + CELL_GAP, rect.y + inset, 0.0, rect.h - 2.0 * inset);
     let mut row = CellRow::default();
-    if rect.h >= cells_height(1) && family.members.iter().any(|it| it.reused().next().is_some()) {
-        let plate = Rect { w: cell_ranges::REUSED_WIDTH.min(rect.w / 3.0), ..line };
-        if let Some(labels) = cell_ranges::reused_labels(sequences, plate) {
+    if rect.h >= cells_height(1) && family.members.iter().any(|it| cell_ranges::needs_plate(it)) {
+        let plate = Rect { w: cell_ranges::PLATE_WIDTH.min(rect.w / 3.0), ..line };
+        if let Some(labels) = cell_ranges::plate_labels(sequences, plate) {
             row.range_labels = labels;
             row.lost_plate = Some(plate);
         }

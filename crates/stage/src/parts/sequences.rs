@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 
 use windtunnel_engine::jetstream::consumer::Consumer;
 use windtunnel_engine::kernel::{ProcId, Time};
@@ -86,6 +87,8 @@ pub(super) struct Sequences<'a> {
     last_lost: u64,
     /// The lost messages, by the sequences that they had. The stream may have given these to others since.
     lost: BTreeMap<u64, LostMessage>,
+    /// All lost messages, oldest first. Several may have had one sequence.
+    all_lost: Rc<[LostMessage]>,
     pub(super) harm: &'a StreamHarm,
     /// The leaders without a majority. Their log entries follow the last sequence.
     rivals: Vec<&'a Replica<'a>>,
@@ -104,8 +107,8 @@ impl<'a> Sequences<'a> {
         contents: Option<&'a Contents>,
     ) -> Option<Self> {
         let world = cx.world();
-        let lost =
-            BTreeMap::from_iter(world.lost_messages(owner).into_iter().map(|it| (it.seq, it)));
+        let all_lost: Rc<[LostMessage]> = world.lost_messages(owner).into();
+        let lost: BTreeMap<u64, LostMessage> = all_lost.iter().map(|it| (it.seq, *it)).collect();
         let stream = owner.best()?.stream;
         let rivals = rivals(owner);
         let mut last_in_log = last_seq(stream);
@@ -142,6 +145,7 @@ impl<'a> Sequences<'a> {
             last_in_use: last_in_log,
             last_lost,
             lost,
+            all_lost,
             harm: world.harm_in(&owner.key()),
             rivals: without_majority,
             origin,
@@ -386,15 +390,20 @@ impl<'a> Sequences<'a> {
         Tally::within(self.harm, &had, &lost)
     }
 
-    /// Returns the sequences of lost messages that the stream has given to other messages since. The row of
-    /// a diverged replica omits those that it still has.
-    pub(super) fn reused(&self) -> impl DoubleEndedIterator<Item = u64> + Clone {
+    /// Returns the number of messages that the stream has lost.
+    pub(super) fn lost_count(&self) -> u64 {
+        self.all_lost.len() as u64
+    }
+
+    /// Returns the sequence of each lost message whose sequence the stream has given to another since. The
+    /// row of a diverged replica omits those that it still has.
+    pub(super) fn reused(&self) -> impl Iterator<Item = u64> + Clone {
         let is_kept = |lost: &LostMessage| {
             let own = self.replica.and_then(|it| stream_content::get(it.stream, lost.seq));
             own.is_some_and(|own| own.id() == lost.place())
         };
-        let reused = self.lost.range(..=self.last_in_use);
-        reused.filter(move |(_, lost)| !is_kept(lost)).map(|(seq, _)| *seq)
+        let reused = self.all_lost.iter().filter(|lost| lost.seq <= self.last_in_use);
+        reused.filter(move |lost| !is_kept(lost)).map(|lost| lost.seq)
     }
 
     /// Returns what the stream has at a sequence.

@@ -32,7 +32,8 @@ pub(super) fn fill<'a>(
     let label = |text: &str, room: Rect, x: f64, tone| {
         in_row(fit(text, style, room.w - 10.0), rect, x, style, tone)
     };
-    let harm = Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.text()], Tone::Fault));
+    let harm =
+        Tally::in_stream(cx, stream).first().map(|worst| (vec![worst.own_text()], Tone::Fault));
     // A region that is down says so once, for all its streams.
     let is_dark = is_region_down(cx.world(), stream.cluster);
     let status = if is_dark { None } else { feed_status::status_texts(cx, stream) };

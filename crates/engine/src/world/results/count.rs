@@ -205,8 +205,8 @@ impl Count {
             },
             Self::DroppedAsDuplicate => Row {
                 name: "dropped-as-duplicate",
-                label: "Dropped as a duplicate",
-                state: "dropped as a duplicate",
+                label: "Dropped for a reused ID",
+                state: "dropped for a reused ID",
                 meaning: "The publisher got an ack, but the message is not stored. The stream knew its \
                     message ID from a message with another subject or payload.",
                 moment: |message| Some(message.dropped()?.moment),
@@ -243,8 +243,9 @@ impl Count {
                 label: "Missed by a copy",
                 state: "missed by a copy",
                 meaning: "A mirror or source should have copied the message, but never will: no replica, \
-                    link or log can supply it any more, or the copy has continued without it. A message \
-                    counts once, however many copies miss it, and not if it counts as lost or removed.",
+                    link or log can supply it any more, or the copy has continued without it. In Results, \
+                    a message counts once, however many copies miss it, and not if it counts as lost or \
+                    removed.",
                 moment: |message| Some(message.counted_misses().next()?.moment),
             },
             Self::StoredTwice => Row {

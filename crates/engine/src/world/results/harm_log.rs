@@ -238,6 +238,10 @@ impl World {
             Count::Lost | Count::LostButCopied => {
                 self.record.as_ref().map_or(0, |it| it.messages.harm_log.total(count, stream))
             }
+            // As on its arrows, a copy's number includes the messages that count under another kind.
+            Count::Missed if self.harm_in(stream).affected(count) > 0 => {
+                self.misses_of(stream).map(|(_, misses)| misses).sum()
+            }
             _ => self.harm_in(stream).affected(count),
         }
     }

@@ -89,11 +89,6 @@ pub(super) fn record_if_dropped(
     if messages.get(id).is_none_or(|message| content(message) == earlier_content) {
         return false;
     }
-    messages.update(earlier_id, |message| {
-        if !message.id_reused_in.contains(stream) {
-            message.id_reused_in.push(stream.clone());
-        }
-    });
     let dropped = Dropped { stream: stream.clone(), id: Arc::clone(msg_id), earlier, moment };
     messages.update(id, |message| _ = message.mistaken.get_or_insert(Box::new(dropped)));
     true

@@ -228,8 +228,6 @@ pub struct TrackedMessage {
     pub is_deduplicated: bool,
     /// The first time that a stream took it for another message. See [`Self::dropped`].
     pub(super) mistaken: Option<Box<Dropped>>,
-    /// The streams that have dropped other messages, because they knew their ID from this one.
-    pub id_reused_in: Vec<StreamKey>,
     /// True if its publisher has waited for an ack, or waits for a connection to ask for one.
     pub(super) asks_for_ack: bool,
     /// What its publisher knows.

@@ -4,7 +4,7 @@
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
-use windtunnel_model::{Bar, Cell, CellKind, Label};
+use windtunnel_model::{Bar, Cell, CellKind, ClusterPanel, HarmBadge, Label};
 
 use super::random_controls::Visitor;
 use super::rest::random_fault;
@@ -186,17 +186,55 @@ pub(super) fn check_stage(world: &World, stage: &Stage) -> Result<Vec<Count>, St
     check_cells_and_badges(world, stage)
 }
 
+/// Checks that a badge of a region with several streams either names its stream, or has the number of the
+/// stream at which it stands.
+fn check_badge(world: &World, stage: &Stage, panel: &ClusterPanel, badge: &HarmBadge) -> bool {
+    let Entity::Cluster(cluster) = panel.entity else { return false };
+    let streams: Vec<_> = world.streams().into_iter().filter(|it| it.cluster == cluster).collect();
+    let rect = badge.pill.rect;
+    if streams.len() < 2 || badge.pill.label.text.contains(": ") {
+        return true;
+    }
+    if badge.hidden_stream.is_some() {
+        let count = panel.more_streams.as_ref().unwrap().rect();
+        return (rect.centre().y - count.centre().y).abs() < 1.0;
+    }
+    streams.iter().any(|view| {
+        let entity = Entity::Stream { cluster, name: view.name.clone() };
+        let Some(row) = stage.stream_rows.iter().find(|row| row.entity == entity) else {
+            return false;
+        };
+        let own = match badge.count {
+            Count::Lost | Count::LostButCopied => {
+                world.lost_messages(view).iter().filter(|it| it.count == badge.count).count() as u64
+            }
+            count => world.harm_total(count, &view.key()),
+        };
+        (row.rect.y - rect.bottom()).abs() < 2.0
+            && (row.rect.x..row.rect.right()).contains(&rect.centre().x)
+            && own == badge.messages
+    })
+}
+
 /// Checks a stage without the lanes of its consumers, and returns the kinds of harm that it shows.
 pub(super) fn check_cells_and_badges(world: &World, stage: &Stage) -> Result<Vec<Count>, String> {
     stage.stream_rows.iter().try_for_each(|row| check_stream(world, row))?;
+    for panel in &stage.clusters {
+        if let Some(badge) = panel.harm.iter().find(|it| !check_badge(world, stage, panel, it)) {
+            return Err(format!("{badge:?} does not stand at its stream"));
+        }
+    }
     let results = world.results();
     let badges = || stage.clusters.iter().flat_map(|cluster| &cluster.harm);
     for count in Count::HARM {
-        let texts = badges().filter(|it| it.count == count).map(|it| &it.pill.label.text);
-        let shown: u64 =
-            texts.map(|it| it.split(' ').next().unwrap().parse::<u64>().unwrap()).sum();
+        let shown: u64 = badges().filter(|it| it.count == count).map(|it| it.messages).sum();
         let counted = results.count(count);
-        if shown != counted {
+        // A message that is harmed in several streams is in the badge of each, but it is lost only once.
+        let in_streams = match count {
+            Count::Lost | Count::LostButCopied => counted,
+            _ => world.harmed_streams().map(|(stream, _)| world.harm_total(count, stream)).sum(),
+        };
+        if shown != in_streams || shown < counted || (shown > 0 && counted == 0) {
             return Err(format!("{shown} {count:?} on the stage, {counted} in the results"));
         }
     }

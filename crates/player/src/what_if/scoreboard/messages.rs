@@ -23,7 +23,9 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
         && !matches!(count, Count::Lost | Count::LostButCopied)
     {
         let harmed = run.world.harmed_streams();
-        parts.extend(harmed.map(|(stream, harm)| (stream.address(), harm.affected(count))));
+        parts.extend(
+            harmed.map(|(stream, _)| (stream.address(), run.world.harm_total(count, stream))),
+        );
     } else if !Count::FAILOVER.contains(&count) {
         let mut targets = BTreeMap::new();
         for message in run.results.entries(count).map(|entry| entry.message) {

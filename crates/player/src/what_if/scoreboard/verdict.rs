@@ -232,7 +232,7 @@ const fn gap(finding: &Finding) -> u64 {
 
 /// Returns whether a run has published messages, and none of them is lost or out of reach.
 fn has_lost_nothing(run: &SettledRun) -> bool {
-    let losses = [Count::Lost, Count::LostButCopied, Count::Unreachable];
+    let losses = [Count::Lost, Count::LostButCopied, Count::DroppedAsDuplicate, Count::Unreachable];
     run.messages().next().is_some() && losses.into_iter().all(|it| run.results.count(it) == 0)
 }
 

@@ -1,0 +1,102 @@
+//! Harm on the stage: the numbers of harmed messages, and the plates of lost streams.
+
+mod badges;
+
+use std::ops::RangeInclusive;
+
+use windtunnel_diagnosis::cause::state::MISSED;
+use windtunnel_engine::world::results::{Count, LostMessage, StreamHarm, StreamKey};
+use windtunnel_engine::world::{StreamView, World};
+use windtunnel_model::{Pill, TextStyle, Tone};
+use windtunnel_text::{count, grouped};
+
+use super::context::StageContext;
+use crate::layout::Slots;
+use crate::layout::labels::{LabelPlacer, centred, fit};
+
+pub(super) use badges::add_badges;
+
+/// A kind of harm, and the number of messages that have it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Tally {
+    pub(super) count: Count,
+    pub(super) messages: u64,
+}
+
+impl Tally {
+    /// Returns the kinds of harm for which `messages` is not zero, the worst first.
+    pub(super) fn all(messages: impl Fn(Count) -> u64) -> Vec<Self> {
+        let all = Count::HARM.into_iter().map(|count| Self { count, messages: messages(count) });
+        all.filter(|tally| tally.messages > 0).collect()
+    }
+
+    /// Returns the marks among some sequences, and these lost messages.
+    pub(super) fn within(
+        harm: &StreamHarm,
+        seqs: &RangeInclusive<u64>,
+        lost: &[LostMessage],
+    ) -> Vec<Self> {
+        Self::all(|count| harm.count_within(count, seqs) + number_of(count, lost))
+    }
+
+    /// Returns the harm that a stream has suffered.
+    pub(super) fn in_stream(cx: StageContext<'_>, stream: &StreamView<'_>) -> Vec<Self> {
+        Self::in_record(cx.world(), &stream.key(), &cx.world().lost_messages(stream))
+    }
+
+    /// Returns the harm of a stream that has lost these messages, and may be gone.
+    fn in_record(world: &World, stream: &StreamKey, lost: &[LostMessage]) -> Vec<Self> {
+        Self::all(|count| match count {
+            Count::Lost | Count::LostButCopied => number_of(count, lost),
+            _ => world.harm_total(count, stream),
+        })
+    }
+
+    /// Returns it in words for the stream that has suffered it, which is itself the copy if it has missed any.
+    pub(super) fn own_text(self) -> String {
+        if self.count == Count::Missed {
+            return format!("{} {MISSED}", grouped(self.messages));
+        }
+        self.text()
+    }
+
+    /// Returns it in words: "2 removed unread".
+    pub(super) fn text(self) -> String {
+        format!("{} {}", grouped(self.messages), self.count.state())
+    }
+}
+
+/// Returns the part of a count that some lost messages make up. The index of harm has none of them.
+fn number_of(count: Count, lost: &[LostMessage]) -> u64 {
+    lost.iter().filter(|it| it.count == count).count() as u64
+}
+
+/// Returns a red plate in the place of each stream that was lost with all its replicas.
+pub(super) fn lost_streams(
+    cx: StageContext<'_>,
+    slots: &Slots,
+    placer: &mut LabelPlacer,
+) -> Vec<Pill> {
+    let plate = |(key, lost): &(&StreamKey, Vec<LostMessage>)| {
+        // A later stream of the same name has the place.
+        if cx.streams.iter().any(|stream| key.is_at(&stream.address())) {
+            return None;
+        }
+        let (cluster, slot) = slots.find_stream(cx.world().topology(), key)?;
+        let rect = cx.layout.cluster(cluster)?.stream_rows.get(slot)?.rect;
+        placer.take(rect);
+        let style = TextStyle::Name;
+        let texts = [
+            format!(
+                "{} is lost, along with its {}: no server has a replica",
+                key.name,
+                count(lost.len() as u64, "message")
+            ),
+            format!("{} is lost: no server has it", key.name),
+        ];
+        let text = texts.into_iter().find(|text| style.width(text) < rect.w);
+        let text = text.unwrap_or_else(|| fit(&format!("{} is lost", key.name), style, rect.w));
+        Some(Pill { rect, label: centred(text, rect, style, Tone::Fault) })
+    };
+    cx.lost_streams.iter().filter_map(plate).collect()
+}
