@@ -32,8 +32,8 @@ pub(super) struct PrintedEntry {
     prompt: String,
     typed: String,
     lines: Vec<Line>,
-    /// The reason why its message was not stored, although it printed no error.
-    silent_failure: Option<String>,
+    /// The reason why it has failed, or has not stored its message.
+    recorded_failure: Option<String>,
     running: bool,
     is_python: bool,
     /// The line's position, and the name of the object that it downloaded.
@@ -51,12 +51,14 @@ impl PrintedEntry {
             player.download_of_line(entry.position)
         };
         let (client, typed) = entry.prompt();
+        let recorded_failure =
+            player.query(|player| player.playback().recorded_failure(entry, &output));
         Self {
             position: entry.has_ops().then_some(entry.position),
             prompt: if entry.is_answer { "?".to_owned() } else { format!("{client}>") },
             typed: typed.to_owned(),
             lines: output.lines,
-            silent_failure: player.query(|player| player.playback().silent_failure(entry)),
+            recorded_failure,
             running,
             is_python: entry.is_python,
             download: download.map(|(name, _)| (entry.position, name)),
@@ -129,7 +131,7 @@ pub(super) fn Entry(
         prompt,
         typed,
         lines,
-        silent_failure,
+        recorded_failure,
         running,
         is_python,
         download,
@@ -142,8 +144,11 @@ pub(super) fn Entry(
         if is_diagnosed.get() {
             return Some(diagnosis_view(player, diagnosis));
         }
-        let text = with_command_links(player, silent_failure.as_ref()?);
-        Some(view! { <div class="console__line hint">{text}</div> }.into_any())
+        let text = with_command_links(player, recorded_failure.as_ref()?);
+        let line = view! {
+            <div class="console__line hint" data-testid="recorded-failure"><b>"Why: "</b>{text}</div>
+        };
+        Some(line.into_any())
     };
     view! {
         <div class="console__entry">

@@ -74,7 +74,7 @@ test("a failed command or program is explained, with a remedy or a lesson", asyn
     expect(await accessibilityFindings(page)).toEqual([]);
     await button(output(page), "Create the stream SHOP").click();
     await rest(page);
-    await expect(output(page).getByTestId("idle")).toContainText("the stream SHOP is empty");
+    await expect(output(page).getByTestId("idle")).toContainText("the stream SHOP, which is empty");
     await undo(page);
     await expect(why(output(page))).toContainText(cause);
   });
@@ -97,6 +97,13 @@ test("a failed command or program is explained, with a remedy or a lesson", asyn
     await enter(page, "nats stream add COPY --mirror ORDER --defaults");
     await expect(why(output(page)).last()).toContainText("the stream ORDERS has a similar name");
     await expect(button(output(page), "Create the stream ORDER")).toHaveCount(0);
+  });
+
+  await test.step("a cause stays with its line after a later line has repaired it", async () => {
+    await enter(page, "nats pub -J bills.new a\nnats stream add BILLS --subjects bills.new --defaults");
+    await expect(output(page).getByTestId("recorded-failure").last()).toHaveText(
+      "Why: No stream was listening on bills.new.",
+    );
   });
 
   await test.step("a program in JavaScript ends with the true cause of each mistake", async () => {

@@ -72,7 +72,8 @@ fn find_in_source(
         && world.consumer(origin.cluster, origin.name, &consumer.name).is_none()
     {
         let origin = StreamRef::from_view(world, &origin);
-        return found(SourcingCause::NoConsumer { origin, name: consumer.name.clone() });
+        let stream = StreamRef::from_view(world, view);
+        return found(SourcingCause::NoConsumer { stream, origin, name: consumer.name.clone() });
     }
     found(sourcing::no_copy(world, view, source, &origin)?)
 }

@@ -38,27 +38,35 @@ impl<'a> Caller<'a> {
     /// Returns why a command has failed, gets nothing, or has had a surprising effect. `calls` are the
     /// calls that it has made, oldest first.
     pub fn diagnose(self, calls: &[CallId], ending: Ending) -> Option<Diagnosis> {
-        let latest = |calls: &[CallId], role| {
-            let entry = calls
-                .iter()
-                .rev()
-                .find_map(|call| self.facts.entry(self.world, self.app, *call, role));
-            entry?.fact.as_deref()
-        };
         let show = |fact: Option<&Fact>| Diagnosis::for_fact(fact?, self.world);
-        let last_call = &calls[calls.len().saturating_sub(1)..];
+        let failure = show(self.failure(calls, ending));
         let first = match ending {
-            Ending::Failed => return show(latest(calls, FactRole::Failure)),
+            Ending::Failed => return failure,
             Ending::Listening => self.while_waiting(calls),
-            // A console command can print an error and still succeed. A program has handled its errors.
-            Ending::Done if self.is_program() => self.follow_up(calls),
-            Ending::Done => show(latest(last_call, FactRole::Failure).filter(|it| !it.is_lookup))
-                .or_else(|| self.follow_up(calls)),
+            Ending::Done => failure.or_else(|| self.follow_up(calls)),
         };
-        let surprise =
-            show(latest(calls, FactRole::Surprise).or_else(|| latest(calls, FactRole::Remark)));
+        let latest = |role| self.latest_fact(calls, role);
+        let surprise = show(latest(FactRole::Surprise).or_else(|| latest(FactRole::Remark)));
         // Prefers a real problem to "there is nothing to do".
         first.into_iter().chain(surprise).min_by_key(|it| it.cause.is_idle())
+    }
+
+    /// Returns the recorded fact with which a command has failed, even if its cause is resolved by now.
+    pub(crate) fn failure(self, calls: &[CallId], ending: Ending) -> Option<&'a Fact> {
+        match ending {
+            Ending::Failed => self.latest_fact(calls, FactRole::Failure),
+            // A console command can print an error and still succeed. A program has handled its errors.
+            Ending::Done if !self.is_program() => {
+                let last_call = &calls[calls.len().saturating_sub(1)..];
+                self.latest_fact(last_call, FactRole::Failure).filter(|it| !it.is_lookup)
+            }
+            Ending::Done | Ending::Listening => None,
+        }
+    }
+
+    fn latest_fact(self, calls: &[CallId], role: FactRole) -> Option<&'a Fact> {
+        let entry = |call: &CallId| self.facts.entry(self.world, self.app, *call, role);
+        calls.iter().rev().find_map(entry)?.fact.as_deref()
     }
 
     /// Returns the call that has last got an answer or waits for messages, for an application that keeps

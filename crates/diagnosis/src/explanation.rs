@@ -91,6 +91,12 @@ pub(super) fn code_list(words: &[String]) -> String {
     words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ")
 }
 
+/// Returns a text with its first letter in lower case, to continue a sentence.
+pub(super) fn uncapitalized(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()
+}
+
 /// Returns a remaining time in one rounded unit: "250 ms", "30 s", "59 min", "23 h".
 pub(super) fn rounded_span(span: Span) -> String {
     match span.as_millis().div_ceil(1_000) {

@@ -5,7 +5,8 @@
 //!
 //! 1. `capture` finds the [`Cause`] at its event, and [`Facts`] keeps it under the identity of its call.
 //! 2. [`cause`] puts it into words. It gets no world.
-//! 3. `advice` hides it once it is resolved, or chooses its remedies.
+//! 3. `advice` hides it once it is resolved, or chooses its remedies. In the console, the words alone then
+//!    stay below their line: see [`recorded_failure`].
 //!
 //! The console, programs, forms, captions and the inspector all show the same diagnosis. An error that
 //! already says what to change gets none. In the texts, a guess begins with "Hint:".
@@ -37,5 +38,5 @@ pub use explanation::{Clue, Remedy, Tense};
 pub use facts::Facts;
 pub use find::absence::is_watched;
 pub use offer::{Offer, offers};
-pub use session::{diagnose_session, silent_failure, unknown_name};
+pub use session::{diagnose_session, recorded_failure, unknown_name};
 pub use stream_ref::StreamRef;

@@ -6,6 +6,7 @@ use windtunnel_engine::world::results::CallId;
 
 use crate::cause::message::{Fate, MessageCause, Wanted};
 use crate::cause::publish::PublishCause;
+use crate::cause::surprise::Surprise;
 use crate::cause::{consumer, stream};
 use crate::facts::FactRole;
 use crate::{Caller, Cause, Diagnosis, Ending, Facts};
@@ -44,15 +45,30 @@ pub fn diagnose_session<'a>(
     None
 }
 
-/// Returns the recorded reason why a line that printed no error has not stored its message. Unlike a
-/// diagnosis, it stays when other lines follow, or the cause is resolved.
-pub fn silent_failure(entry: &ConsoleEntry, world: &World, facts: &Facts) -> Option<String> {
+/// Returns the recorded reason why a line has failed, or has not stored its message although it printed no
+/// error. Unlike a diagnosis, it stays when other lines follow, or the cause is resolved.
+pub fn recorded_failure(
+    entry: &ConsoleEntry,
+    output: &Output,
+    world: &World,
+    facts: &Facts,
+) -> Option<String> {
     let app = world.process(&entry.client)?;
-    entry.op_ids().find_map(|op| {
-        let fact = facts.entry(world, app, CallId::Op(op), FactRole::Surprise)?.fact.as_ref()?;
+    let calls: Vec<CallId> = entry.op_ids().map(CallId::Op).collect();
+    let ending = ending_of(output)?;
+    let failure = Caller { world, facts, app }.failure(&calls, ending);
+    if let Some(fact) = failure {
+        return (!is_already_hinted(&fact.cause, output)).then(|| fact.explanation.text.clone());
+    }
+    calls.iter().find_map(|call| {
+        let fact = facts.entry(world, app, *call, FactRole::Surprise)?.fact.as_ref()?;
         let is_silent = matches!(
             fact.cause,
-            Cause::Publish(PublishCause::Unnoticed { .. } | PublishCause::NoInterest { .. })
+            Cause::Publish(
+                PublishCause::Unnoticed { .. }
+                    | PublishCause::NoInterest { .. }
+                    | PublishCause::Duplicate { has_other_content: true, .. }
+            ) | Cause::Surprise(Surprise::RemovedAtOnce { .. })
         );
         is_silent.then(|| fact.explanation.text.clone())
     })
@@ -81,6 +97,23 @@ fn never_existed(cause: &Cause) -> bool {
     }
 }
 
+/// Returns whether the cause is an unknown name, for which the command's own hint lists the existing ones.
+fn is_already_hinted(cause: &Cause, output: &Output) -> bool {
+    never_existed(cause)
+        && output.state == CommandState::Failed
+        && output.lines.last().is_some_and(|it| it.kind == LineKind::Hint)
+}
+
+/// Returns the state of a command's calls; `None` if it has not begun, or has stopped to ask a question.
+fn ending_of(output: &Output) -> Option<Ending> {
+    match output.state {
+        CommandState::Failed if output.questions.is_empty() => Some(Ending::Failed),
+        CommandState::Running | CommandState::Listening => Some(Ending::Listening),
+        CommandState::Done => Some(Ending::Done),
+        CommandState::Failed | CommandState::NotYet => None,
+    }
+}
+
 fn diagnose(
     entry: &ConsoleEntry,
     output: &Output,
@@ -91,23 +124,14 @@ fn diagnose(
         return None;
     }
     let app = world.process(&entry.client)?;
-    let ending = match output.state {
-        CommandState::Failed if output.questions.is_empty() => Ending::Failed,
-        CommandState::Running | CommandState::Listening => Ending::Listening,
-        CommandState::Done => Ending::Done,
-        CommandState::Failed | CommandState::NotYet => return None,
-    };
+    let ending = ending_of(output)?;
     let calls: Vec<CallId> = entry.op_ids().map(CallId::Op).collect();
     let found = Caller { world, facts, app }.diagnose(&calls, ending)?;
-    // The command's own hint already lists the existing names.
-    let is_already_hinted = never_existed(&found.cause)
-        && ending == Ending::Failed
-        && output.lines.last().is_some_and(|it| it.kind == LineKind::Hint);
     // Having no messages is normal for a command that only waits for them, or creates a consumer.
     let is_waiting = ending != Ending::Failed
         && found.cause.is_idle()
         && !matches!(found.cause, Cause::Sourcing(_) | Cause::Publish(_) | Cause::Surprise(_));
-    if is_already_hinted || is_waiting {
+    if is_already_hinted(&found.cause, output) || is_waiting {
         return None;
     }
     Some(found)

@@ -230,9 +230,18 @@ const MAX_COMPARED_MESSAGES: usize = 100;
 
 /// Returns whether a word of a filter is one letter away from the word of a subject. Short words and numbers
 /// often differ that little on purpose.
-fn misses_by_typo(filter: &str, subject: &str) -> bool {
+pub(super) fn misses_by_typo(filter: &str, subject: &str) -> bool {
     let is_word = |token: &str| token.len() > 2 && token.chars().all(char::is_alphabetic);
     filter.split('.').zip(subject.split('.')).any(|(a, b)| is_word(a) && is_misspelling(a, b))
+}
+
+/// Returns whether the subject of one of a stream's latest messages misses a filter by a typing error.
+pub(super) fn has_near_miss(view: &StreamView<'_>, filter: &str) -> bool {
+    view.best().is_some_and(|replica| {
+        let mut latest =
+            replica.stream.store().iter_back_from(u64::MAX).take(MAX_COMPARED_MESSAGES);
+        latest.any(|it| misses_by_typo(filter, &it.subject))
+    })
 }
 
 /// Returns the first of the [`sample_steps`].
@@ -262,10 +271,9 @@ pub(super) fn sample_steps(
     let stream = StreamRef::from_view(world, view);
     let Some((config, replica)) = view.config().zip(view.best()) else { return Vec::new() };
     // A message on the subject of a misspelt filter would hide the typing error.
-    let latest = || replica.stream.store().iter_back_from(u64::MAX).take(MAX_COMPARED_MESSAGES);
-    let is_near_miss = |subject: &str| filters.iter().any(|filter| misses_by_typo(filter, subject));
-    if !latest().any(|it| passes_filters(filters, &it.subject))
-        && latest().any(|it| is_near_miss(&it.subject))
+    let mut latest = replica.stream.store().iter_back_from(u64::MAX).take(MAX_COMPARED_MESSAGES);
+    if !latest.any(|it| passes_filters(filters, &it.subject))
+        && filters.iter().any(|filter| has_near_miss(view, filter))
     {
         return Vec::new();
     }

@@ -27,6 +27,8 @@ use windtunnel_query::stores::bucket::Watcher;
 const MAX_READERS: usize = 8;
 /// The number of a stream's newest IDs among which that of a message is searched.
 const MAX_IDS_SEARCHED: usize = 1_000;
+/// The subject of a sentence with counts, where only one stream can be meant.
+const THE_STREAM: &str = "The stream";
 const LEFT_BEHIND: &str = "The consumer has no subscriber and is not durable, so the server will delete \
     it unless an app subscribes.";
 
@@ -51,7 +53,7 @@ pub fn status_lines(
             let both = world.stream(*cluster, stream).zip(world.consumer(*cluster, stream, name));
             both.map(|(view, consumer)| {
                 let tally = tally(world, &view, StreamReader::Consumer(&consumer));
-                vec![tally_line(stream_title(names, &view), &tally)]
+                vec![tally_line(stream_title(names, &view), THE_STREAM, &tally)]
             })
         }
         Entity::App(app) => Some(app_lines(names, *app)),
@@ -141,8 +143,8 @@ fn reader_lines(
     lines
 }
 
-fn tally_line(title: Title, tally: &Tally) -> StatusLine {
-    title.line(tally.describe(), tally.notable.as_ref().is_some_and(|it| it.is_trouble))
+fn tally_line(title: Title, stream: &str, tally: &Tally) -> StatusLine {
+    title.line(tally.describe(stream), tally.notable.as_ref().is_some_and(|it| it.is_trouble))
 }
 
 /// Returns a line for an application's open publish, and for each consumer that has delivered to it lately.
@@ -154,7 +156,7 @@ fn app_lines(names: Names<'_>, app: ProcId) -> Vec<StatusLine> {
             return None;
         }
         let tally = tally(world, &view, StreamReader::Consumer(consumer));
-        Some(tally_line(consumer_title(names, consumer), &tally))
+        Some(tally_line(consumer_title(names, consumer), THE_STREAM, &tally))
     };
     let wait = AwaitedAck::find(world, app).map(|it| it.wait.describe(world.now()));
     let wait = wait.map(|text| Title::plain("Publish").neutral_line(text));
@@ -195,7 +197,7 @@ fn origin_line(names: Names<'_>, feed: &Feed<'_>) -> Option<StatusLine> {
     let mut title = stream_title(names, &origin);
     title.text.insert_str(0, "Origin ");
     let reader = StreamReader::Copy { stream: &copy, source: feed.source };
-    Some(tally_line(title, &tally(world, &origin, reader)))
+    Some(tally_line(title, THE_STREAM, &tally(world, &origin, reader)))
 }
 
 fn stream_lines(names: Names<'_>, view: &StreamView<'_>) -> Vec<StatusLine> {
@@ -210,16 +212,14 @@ fn stream_lines(names: Names<'_>, view: &StreamView<'_>) -> Vec<StatusLine> {
     lines.extend(origins.filter_map(|feed| origin_line(names, feed)));
     lines.extend(reader_lines(names, view, |title, reader| {
         let tally = tally(world, view, reader);
-        let mut line = if tally.is_ordinary {
-            title.neutral_line(tally.summary())
+        // After the name of a copy, "the stream" would read as that copy.
+        let stream =
+            if matches!(reader, StreamReader::Copy { .. }) { view.name } else { THE_STREAM };
+        Some(if tally.is_ordinary {
+            title.neutral_line(tally.summary(stream))
         } else {
-            tally_line(title, &tally)
-        };
-        // After the name of a copy, a bare count would read as that of its own messages.
-        if matches!(reader, StreamReader::Copy { .. }) {
-            line.text.insert_str(0, &format!("{} has ", view.name));
-        }
-        Some(line)
+            tally_line(title, stream, &tally)
+        })
     }));
     lines
 }

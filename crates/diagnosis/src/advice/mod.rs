@@ -102,8 +102,7 @@ fn is_resolved(cause: &Cause, now: &World) -> bool {
             let subscriptions = subscription::all_subscriptions(now)
                 .filter(|(_, it)| matches(&it.subject, subject));
             let has_new_service = subscriptions.count() > usize::from(subscriber.is_some());
-            (has_stream && *expected != Expected::Reply)
-                || (has_new_service && *expected != Expected::Ack)
+            has_stream || (has_new_service && *expected != Expected::Ack)
         }
         Cause::Publish(PublishCause::NoAck { stream, .. }) => {
             config_of(stream).is_some_and(|it| !it.no_ack)
@@ -129,9 +128,13 @@ fn is_resolved(cause: &Cause, now: &World) -> bool {
             let exists =
                 stream.cluster.and_then(|it| now.consumer(it, &stream.name, name)).is_some();
             match reason {
-                ConsumerReason::Missing { .. } | ConsumerReason::Expired { .. } => exists,
+                ConsumerReason::Missing { .. }
+                | ConsumerReason::DeletedWithStream
+                | ConsumerReason::Expired { .. } => exists,
                 ConsumerReason::WorkQueueOverlap { .. } | ConsumerReason::Differs { .. } => !exists,
-                ConsumerReason::Empty => store_of(stream).is_some_and(|store| !store.is_empty()),
+                ConsumerReason::Empty | ConsumerReason::NothingCopied(_) => {
+                    store_of(stream).is_some_and(|store| !store.is_empty())
+                }
                 _ => false,
             }
         }

@@ -22,7 +22,7 @@ use crate::explanation::Remedy;
 use crate::find::sourcing::region_for_mirror;
 use crate::stream_ref::{
     StreamRef, add_domain, add_region, example_subject, first_sample_step, free_subject,
-    is_subject_taken, passes_filters, unmatched_sample,
+    has_near_miss, is_subject_taken, misses_by_typo, passes_filters, unmatched_sample,
 };
 
 /// Returns the remedies for a cause that is not resolved, the likeliest first.
@@ -47,22 +47,27 @@ pub(crate) fn remedies(cause: &Cause, world: &World) -> Vec<Remedy> {
         }
         _ => None,
     };
-    let second = match cause {
-        Cause::Publish(PublishCause::NoTaker { subject, expected, similar, .. })
-            if *expected == Expected::Reply
-                || (*expected == Expected::Either && similar.is_none()) =>
-        {
-            Some(Remedy::new(
+    let second =
+        match cause {
+            // A service that only says "ok" would hide a publish that was meant for a stream, and a
+            // subscriber that does not reply.
+            Cause::Publish(PublishCause::NoTaker {
+                subject, expected, subscriber: None, ..
+            }) if *expected != Expected::Ack && !has_plain_stream(world) => Some(Remedy::new(
                 "Start a service",
                 LineBuilder::new("nats reply").arg(subject).arg("ok").build(),
-            ))
-        }
-        Cause::Sourcing(SourcingCause::OriginEmpty { origin, filters, .. }) => {
-            origin.find(world).and_then(|origin| unmatched_sample(world, &origin, filters))
-        }
-        _ => None,
-    };
+            )),
+            Cause::Sourcing(SourcingCause::OriginEmpty { origin, filters, .. }) => {
+                origin.find(world).and_then(|origin| unmatched_sample(world, &origin, filters))
+            }
+            _ => None,
+        };
     first.into_iter().chain(second).collect()
+}
+
+/// Returns whether a world has a stream that is neither a bucket nor an object store.
+fn has_plain_stream(world: &World) -> bool {
+    world.streams().iter().any(|view| BucketKind::from_stream_name(view.name).is_none())
 }
 
 /// Returns the present reference to a stream, if that still exists.
@@ -70,13 +75,14 @@ fn existing(stream: &StreamRef, world: &World) -> Option<StreamRef> {
     Some(StreamRef::from_view(world, &stream.find(world)?))
 }
 
-/// Returns the remedy that publishes to `subject`, unless the stream copies with filters that exclude it.
+/// Returns the remedy that publishes to `subject`, unless the stream copies with filters that exclude it, or
+/// the subject looks like a typing error.
 fn for_unseen_subject(stream: &StreamRef, subject: &str, world: &World) -> Option<Remedy> {
     let view = stream.find(world)?;
     let is_filtered_out = view.origins().all(|origin| {
         !passes_filters(&Vec::from_iter(origin.filters().map(str::to_owned)), subject)
     });
-    if view.subjects().is_empty() && is_filtered_out {
+    if (view.subjects().is_empty() && is_filtered_out) || has_near_miss(&view, subject) {
         return None;
     }
     StreamRef::from_view(world, &view).publish(subject)
@@ -131,7 +137,11 @@ fn for_publish(cause: &PublishCause, world: &World) -> Option<Remedy> {
             let consumers = world.consumers_of(view.cluster, view.name);
             let is_wanted =
                 consumers.iter().filter_map(ConsumerView::config).any(|it| it.matches(subject));
-            if is_wanted || view.config()?.retention != Retention::Interest {
+            // A consumer of everything would hide the typing error in a filter.
+            let mut filters =
+                consumers.iter().filter_map(ConsumerView::config).flat_map(|it| it.filters());
+            let is_misspelt = filters.any(|filter| misses_by_typo(filter, subject));
+            if is_wanted || is_misspelt || view.config()?.retention != Retention::Interest {
                 return None;
             }
             let mut names = std::iter::once("all".to_owned())
@@ -205,7 +215,9 @@ fn for_consumer(
 ) -> Option<Remedy> {
     let view = stream.find(world)?;
     let stream = StreamRef::from_view(world, &view);
-    if let ConsumerReason::Missing { similar: None, .. } = reason {
+    if let ConsumerReason::Missing { similar: None, .. } | ConsumerReason::DeletedWithStream =
+        reason
+    {
         return Some(Remedy::new(format!("Create {name}"), add_consumer(&stream, name)));
     }
     let consumer = world.consumer(view.cluster, view.name, name)?;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::CallOutcome;
+use windtunnel_engine::client::object::ObjectError;
 use windtunnel_engine::jetstream::api::{ConsumerCall, Endpoint};
 use windtunnel_engine::world::Addressee;
 use windtunnel_engine::world::bucket::SubjectKind;
@@ -15,7 +16,7 @@ use crate::facts::{Fact, FactRole, Facts};
 use crate::find::{consumer, message, outage, subscription};
 
 /// Returns whether an operation can have failed although all its requests were answered.
-pub(super) const fn has_waited_in_vain(outcome: &CallOutcome) -> bool {
+const fn has_waited_in_vain(outcome: &CallOutcome) -> bool {
     matches!(
         outcome,
         CallOutcome::TimedOut { .. } | CallOutcome::ConnectionLost | CallOutcome::Object(Err(_))
@@ -54,8 +55,15 @@ fn can_follow_error(request: &Request) -> bool {
 }
 
 impl Facts {
-    /// Records the failure of a call that has just ended, if it has one.
-    pub(super) fn capture_end(&mut self, at: AtEvent<'_>, call: CallId, may_have_waited: bool) {
+    /// Records the failure of a call that has just ended, if it has one. The fragment of a program has no
+    /// `outcome`.
+    pub(super) fn capture_end(
+        &mut self,
+        at: AtEvent<'_>,
+        call: CallId,
+        outcome: Option<&CallOutcome>,
+    ) {
+        let may_have_waited = outcome.is_none_or(has_waited_in_vain);
         let world = at.world();
         let app = at.event().place;
         let Some(traffic) = world.traffic_of(app) else { return };
@@ -90,7 +98,7 @@ impl Facts {
             let found = world.app_outage(app).map(|fault| outage::cause_of(world, fault));
             let found = found
                 .or_else(|| subscription::silence(world, app, subscribed?))
-                .or_else(|| reader_cause(last_reader?));
+                .or_else(|| reader_cause(last_reader?, outcome));
             let fact = found.map(|found| Arc::new(Fact::new(at, app, None, found)));
             self.add(at, app, call, FactRole::Failure, fact);
         }
@@ -121,17 +129,25 @@ fn request_fact(
 }
 
 /// Returns why the push consumer that a request has created or looked up has not delivered.
-fn reader_cause(asked: Asked<'_>) -> Option<Found<Cause>> {
+fn reader_cause(asked: Asked<'_>, outcome: Option<&CallOutcome>) -> Option<Found<Cause>> {
     let world = asked.world();
     let info = consumer::push_consumer_in(asked.request)?;
     let stream = world.stream(asked.cluster, &info.stream_name)?;
     if let Some(fault) = world.stream_outage(&stream) {
         return Some(outage::cause_of(world, fault));
     }
-    if let Some(filter) = info.config.filters().next()
-        && let Some(SubjectKind::Chunk { .. }) = SubjectKind::parse(filter)
-    {
+    let filter = info.config.filters().next().unwrap_or(">");
+    if let Some(SubjectKind::Chunk { .. }) = SubjectKind::parse(filter) {
         return Some(message::removal_on(world, &stream, filter)?.map(Cause::Message));
+    }
+    match outcome {
+        Some(CallOutcome::Object(Err(ObjectError::Unreadable))) => {
+            let cause = message::unreadable_meta(world, &stream, filter)?;
+            return Some(Found::in_state(Cause::Message(cause)));
+        }
+        // The client has judged what it got, so the consumer is not the cause.
+        Some(CallOutcome::Object(_)) => return None,
+        _ => {}
     }
     consumer::empty_wait(world, &world.consumer(asked.cluster, &info.stream_name, &info.name)?)
 }

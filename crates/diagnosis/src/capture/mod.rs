@@ -37,14 +37,13 @@ impl Facts {
                 EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome }))
                     if world.client(app).is_some_and(|client| client.outermost(*op) == *op) =>
                 {
-                    self.capture_end(at, CallId::Op(*op), call_end::has_waited_in_vain(outcome));
+                    self.capture_end(at, CallId::Op(*op), Some(outcome));
                 }
                 EventKind::Note(Note::Client(client::Note::Program(ProgramNote::Done {
                     fragment,
                     failed: true,
                 }))) => {
-                    let may_have_waited = true;
-                    self.capture_end(at, CallId::Fragment(*fragment), may_have_waited);
+                    self.capture_end(at, CallId::Fragment(*fragment), None);
                 }
                 _ => {}
             }

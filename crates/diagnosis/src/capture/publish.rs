@@ -33,14 +33,13 @@ impl Asked<'_> {
                 return Some(Finding::failure(found(Cause::Publish(cause))));
             }
             Some(OutcomeReason::Duplicate { stream, seq }) => {
+                let view = world.stream(stream.cluster, &stream.name)?;
                 Cause::Publish(PublishCause::Duplicate {
                     stream: StreamRef::from_name(world, stream),
                     id: message.header(MSG_ID)?.to_owned(),
                     seq: *seq,
-                    window: world
-                        .stream(stream.cluster, &stream.name)?
-                        .config()?
-                        .duplicate_window()?,
+                    window: view.config()?.duplicate_window()?,
+                    has_other_content: world.has_other_content(&view.key(), *seq, message),
                 })
             }
             Some(OutcomeReason::Unwanted { stream }) => Cause::Publish(PublishCause::NoInterest {

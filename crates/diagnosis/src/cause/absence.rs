@@ -2,8 +2,11 @@
 //! past, and cannot be seen in its current state.
 
 use windtunnel_engine::kernel::Span;
+use windtunnel_engine::nats::Subject;
 use windtunnel_engine::nats::api::Storage;
+use windtunnel_engine::world::results::{Past, Removed};
 
+use super::removal::removal_clause;
 use crate::explanation::{Explanation, Tense};
 use crate::stream_ref::StreamRef;
 
@@ -16,12 +19,14 @@ pub enum AbsenceCause {
     KnownId { stream: StreamRef, seq: u64, window: Span },
     /// A value of a watched bucket has expired without a marker.
     NoMarker { stream: StreamRef },
+    /// The stream has removed its message `seq` on `subject`, which was a schedule for `target`.
+    ScheduleRemoved { seq: u64, subject: Subject, target: Subject, removal: Removed },
     /// The stream has lost messages: its last sequence has fallen from `was` to `is`.
     Lost { stream: StreamRef, storage: Storage, was: u64, is: u64 },
 }
 
 impl AbsenceCause {
-    pub(super) fn explain(&self, tense: Tense) -> Explanation {
+    pub(super) fn explain(&self, past: Past<'_>, tense: Tense) -> Explanation {
         match self {
             Self::KnownId { stream, seq, window } => Explanation::new(format!(
                 "A message was dropped as a duplicate: it reused the ID of message {seq} within the \
@@ -31,6 +36,11 @@ impl AbsenceCause {
             Self::NoMarker { stream } => Explanation::new(format!(
                 "A value in {stream} expired, but watchers were not notified. Without a \
                  `subject_delete_marker_ttl`, a stream stores no marker for an expired value."
+            )),
+            Self::ScheduleRemoved { seq, subject, target, removal } => Explanation::new(format!(
+                "Message {seq} on `{subject}` was a schedule for `{target}`, but it {}. A schedule fires only \
+                 while it is stored.",
+                removal_clause(past, removal)
             )),
             Self::Lost { stream, storage, was, is } => {
                 let why = match storage {

@@ -5,6 +5,7 @@ use windtunnel_engine::jetstream::consumer::{Hold, PullRefusal};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::MessageStatus;
 
+use super::message::NotCopied;
 use super::stream::{Difference, describe_differences};
 use super::tally::Tally;
 use super::{hold, refusal};
@@ -29,6 +30,8 @@ pub struct ConsumerCause {
 pub enum ConsumerReason {
     /// The consumer does not exist.
     Missing { similar: Option<String>, was_deleted: bool },
+    /// The consumer belonged to an earlier stream of that name, and was deleted with it.
+    DeletedWithStream,
     /// The server has deleted the consumer after its `inactive_threshold`.
     Expired { threshold: Span },
     /// This consumer of a work queue already has the subjects that a new consumer asks for.
@@ -47,6 +50,8 @@ pub enum ConsumerReason {
     NeedsGroup { groups: Vec<String> },
     /// The stream has no messages.
     Empty,
+    /// The stream has no messages, although one of its origins has.
+    NothingCopied(Box<NotCopied>),
     /// The consumer held its messages back while a call waited.
     Held { hold: Hold },
     /// The consumer had no new message for a call, and the redelivery of `seq` was due only after `left`.
@@ -81,6 +86,11 @@ impl ConsumerCause {
                 let hint = hint.unwrap_or_default();
                 says(format!("{} {has} no consumer named {name}.{hint}", stream.capitalized()))
             }
+            ConsumerReason::DeletedWithStream => says(format!(
+                "{} was deleted and created again. Deleting a stream also deletes its consumers, and \
+                 {name} was one of them.",
+                stream.capitalized()
+            )),
             ConsumerReason::Expired { threshold } => says(format!(
                 "The server deleted the consumer {name} after it went unused for its `inactive_threshold` \
                  of {threshold}."
@@ -122,6 +132,9 @@ impl ConsumerCause {
                 stream.capitalized(),
                 tense.pick("is", "was")
             )),
+            ConsumerReason::NothingCopied(message) => {
+                says(format!("{} was empty. {}", stream.capitalized(), message.describe()))
+            }
             ConsumerReason::Held { hold } => {
                 says(format!("The consumer {name} {}.", hold::reason(*hold, tense)))
                     .clue(info, info_field_for(MessageStatus::Waiting(Some(*hold))))

@@ -10,7 +10,7 @@ pub const fn labels(hold: Hold) -> [&'static str; 2] {
         Hold::Paused(_) => ["paused", "paused"],
         Hold::MaxAckPending(_) => ["at max ack pending", "at limit"],
         Hold::FlowControl => ["flow control", "held"],
-        Hold::Pacing(_) => ["delaying delivery", "delayed"],
+        Hold::Replay(_) | Hold::RateLimit(_) => ["delaying delivery", "delayed"],
         Hold::NoSubscriber => ["no subscriber", "no app"],
         Hold::NoPull => ["no pull request", "no pull"],
         Hold::Standby => ["pulls on standby", "standby"],
@@ -27,9 +27,8 @@ pub fn reason(hold: Hold, tense: Tense) -> String {
             format!("{has} reached its `max_ack_pending` limit of {max}")
         }
         Hold::FlowControl => format!("{has} not received a flow control reply"),
-        Hold::Pacing(_) => {
-            format!("{is} delaying delivery because of its rate limit or replay policy")
-        }
+        Hold::Replay(_) => format!("{is} delaying delivery under `replay_policy: original`"),
+        Hold::RateLimit(_) => format!("{is} delaying delivery under its `rate_limit_bps`"),
         Hold::NoSubscriber => format!("{has} no subscriber"),
         Hold::NoPull => format!("{has} no open pull request"),
         Hold::Standby => format!("{has} no pull request eligible under its `priority_policy`"),

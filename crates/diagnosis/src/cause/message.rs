@@ -1,13 +1,17 @@
 //! Explains from its history why a message or a key is missing, or is stored twice.
 
+use windtunnel_engine::client::kv::Operation;
+use windtunnel_engine::jetstream::store::StoredMessage;
 use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::kernel::Span;
+use windtunnel_engine::world::MessageStatus;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::results::{Past, Removed};
 use windtunnel_text::capitalized;
 
 use super::removal::removal_clause;
-use crate::explanation::Explanation;
+use super::tally::ReaderStatus;
+use crate::explanation::{Explanation, uncapitalized};
 use crate::stream_ref::StreamRef;
 
 /// The message that a request asks for.
@@ -39,6 +43,10 @@ pub enum Fate {
     NotYet { last: u64 },
     /// The stream does not have the message, and no recent removal of it is recorded.
     NotSeen,
+    /// An origin of the stream has or had the message.
+    NotCopied(Box<NotCopied>),
+    /// nats.go cannot read the meta message `seq`. `has_empty_mtime` is the flaw of a delete by nats-py.
+    Unreadable { seq: u64, by: Option<String>, has_empty_mtime: bool },
     /// The stream has the key or object under the subject of another bucket or store.
     OtherSubject { subject: String },
     /// The stream has removed the message.
@@ -55,6 +63,15 @@ pub enum Fate {
     CopiedAgain { seqs: Vec<u64> },
 }
 
+/// A message of an origin that a mirror or source has not copied.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NotCopied {
+    /// The origin.
+    pub origin: StreamRef,
+    /// The status of the message for the mirror or source.
+    pub status: ReaderStatus,
+}
+
 /// The reason for a marker in place of a key's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Marker {
@@ -64,6 +81,40 @@ pub enum Marker {
     Delete,
     /// The key was purged, with its history.
     Purge,
+}
+
+impl NotCopied {
+    /// Returns the sentences that follow one about the stream that lacks the message.
+    pub(super) fn describe(&self) -> String {
+        let Self { origin, status } = self;
+        let lack = format!("It had not copied message {} from {origin}", status.seq);
+        if matches!(status.status, MessageStatus::Waiting(_)) {
+            return format!("{lack} yet.");
+        }
+        format!("{lack}. That message was {}", uncapitalized(&status.text))
+    }
+}
+
+impl Marker {
+    /// Returns the reason for a marker; `None` for any other message.
+    pub fn from_message(message: &StoredMessage) -> Option<Self> {
+        let reason = message.header("Nats-Marker-Reason");
+        match Operation::read(message.header("KV-Operation"), reason) {
+            Operation::Put => None,
+            _ if reason == Some("MaxAge") => Some(Self::Expiry),
+            Operation::Purge => Some(Self::Purge),
+            Operation::Delete => Some(Self::Delete),
+        }
+    }
+
+    /// Returns the state in which the marker leaves its key: "deleted".
+    pub const fn state(self) -> &'static str {
+        match self {
+            Self::Expiry => "expired",
+            Self::Delete => "deleted",
+            Self::Purge => "purged",
+        }
+    }
 }
 
 impl Wanted {
@@ -101,6 +152,7 @@ impl MessageCause {
         let says = |text: String| Explanation::new(text);
         let what = wanted.describe();
         let capitalized_what = capitalized(&what);
+        let had_none = || format!("{} had no {}.", stream.capitalized(), wanted.describe_missing());
         let numbers =
             |seqs: &[u64]| seqs.iter().map(u64::to_string).collect::<Vec<_>>().join(" and ");
         match fate {
@@ -108,7 +160,20 @@ impl MessageCause {
                 says(format!("The last sequence of {stream} was {last}, so there was no {what} yet."))
                     .clue(stream.info(), "Last Sequence")
             }
-            Fate::NotSeen => says(format!("{} had no {}.", stream.capitalized(), wanted.describe_missing())),
+            Fate::NotSeen => says(had_none()),
+            Fate::NotCopied(message) => says(format!("{} {}", had_none(), message.describe())),
+            Fate::Unreadable { seq, by, has_empty_mtime } => {
+                let by = by.as_ref().map(|app| format!(" from {app}")).unwrap_or_default();
+                let flaw = if *has_empty_mtime {
+                    " Its `mtime` was empty, as it is after a delete by nats-py."
+                } else {
+                    ""
+                };
+                says(format!(
+                    "The client could not read the newest object metadata in {stream}, message {seq}{by}.{flaw} \
+                     nats.go, which the CLI uses, skips such a message and keeps waiting for the end of the list."
+                ))
+            }
             Fate::OtherSubject { subject } => says(format!(
                 "{} stored {what} under its origin's subject `{subject}`, where clients do not look for \
                  it. A mirror or source needs a subject transform if its name differs from its origin's.",

@@ -17,7 +17,7 @@ pub mod subscription;
 pub mod surprise;
 pub(crate) mod tally;
 
-use windtunnel_engine::world::results::Past;
+use windtunnel_engine::world::results::{Past, Removed};
 
 use crate::explanation::{Explanation, Tense};
 use absence::AbsenceCause;
@@ -63,7 +63,7 @@ impl Cause {
             Self::Consumer(cause) => cause.explain(tense),
             Self::Message(cause) => cause.explain(past),
             Self::Sourcing(cause) => cause.explain(),
-            Self::Absence(cause) => cause.explain(tense),
+            Self::Absence(cause) => cause.explain(past, tense),
             Self::Subscription(cause) => cause.explain(tense),
             Self::Surprise(cause) => cause.explain(past),
         }
@@ -82,9 +82,11 @@ impl Cause {
                 SourcingCause::OriginEmpty { .. }
                 | SourcingCause::Counted { is_trouble: false, .. },
             )
-            | Self::Publish(PublishCause::Duplicate { .. })
+            | Self::Publish(PublishCause::Duplicate { has_other_content: false, .. })
             | Self::Surprise(Surprise::SharedRevisions { .. } | Surprise::ConsumerExisted { .. })
             | Self::Absence(AbsenceCause::KnownId { .. } | AbsenceCause::NoMarker { .. })
+            // A request that deletes a schedule cancels it on purpose.
+            | Self::Absence(AbsenceCause::ScheduleRemoved { removal: Removed { by: Some(_), .. }, .. })
             | Self::Subscription(SubscriptionCause::NothingPublished { .. }) => true,
             _ => false,
         }

@@ -66,8 +66,8 @@ pub enum PublishCause {
     },
     /// The last sequence of the stream differs from the one that the message expects.
     WrongLastSequence { stream: StreamRef, expected: u64, actual: u64 },
-    /// The stream has seen the message's ID.
-    Duplicate { stream: StreamRef, id: String, seq: u64, window: Span },
+    /// The stream has seen the message's ID in its message `seq`, whose subject or payload may differ.
+    Duplicate { stream: StreamRef, id: String, seq: u64, window: Span, has_other_content: bool },
     /// A stream with interest retention has no consumer for the subject.
     NoInterest { stream: StreamRef, subject: String },
     /// A stream has answered a request before the service did.
@@ -83,7 +83,7 @@ impl NotKept {
                  the error."
             ),
             Self::Duplicate(seq) => {
-                format!("{stream} dropped a duplicate of message {seq}.")
+                format!("{stream} dropped a message because message {seq} had already used its ID.")
             }
             Self::Unwanted => {
                 let why = removal::reason(RemovalCause::Unwanted, 1, Tense::Past);
@@ -100,11 +100,10 @@ impl PublishCause {
             Self::NoTaker { subject, expected, subscriber, similar, .. } => {
                 let problem = match (expected, subscriber) {
                     (Expected::Ack, _) => format!("No stream was listening on `{subject}`."),
-                    (Expected::Reply, None) => format!("No app was subscribed to `{subject}`."),
                     (Expected::Reply, Some(app)) => {
                         format!("{app} was subscribed to `{subject}` but did not reply.")
                     }
-                    (Expected::Either, None) => format!(
+                    (Expected::Reply | Expected::Either, None) => format!(
                         "No stream was listening on `{subject}`, and no app was subscribed to it."
                     ),
                     (Expected::Either, Some(app)) => format!(
@@ -112,8 +111,7 @@ impl PublishCause {
                          reply."
                     ),
                 };
-                let similar = if *expected == Expected::Reply { None } else { similar.as_ref() };
-                let hint = similar.map(|(stream, subjects)| {
+                let hint = similar.as_ref().map(|(stream, subjects)| {
                     let differs_in_case = subjects
                         .iter()
                         .any(|own| matches(&own.to_lowercase(), &subject.to_lowercase()));
@@ -175,9 +173,14 @@ impl PublishCause {
                 refusal::wrong_sequence(*expected, *actual)
             ))
             .clue(stream.info(), "Last Sequence"),
-            Self::Duplicate { stream, id, seq, window } => says(format!(
+            Self::Duplicate { stream, id, seq, window, has_other_content } => says(format!(
                 "Nothing new was stored: message {seq} in {stream} had already used the ID `{id}` within \
-                 the `duplicate_window` of {window}."
+                 the `duplicate_window` of {window}.{}",
+                if *has_other_content {
+                    " The two messages differed, but a stream compares only their IDs."
+                } else {
+                    ""
+                }
             ))
             .clue(stream.info(), "Duplicate Window"),
             Self::NoInterest { stream, .. } => says(format!(

@@ -19,7 +19,7 @@ pub enum SourcingCause {
     /// A mirror names no domain, but its origin of the same name is in another.
     DomainMissing { stream: StreamRef, origin: StreamRef, domain: String },
     /// The origin lacks the consumer that the mirror or source is to use.
-    NoConsumer { origin: StreamRef, name: String },
+    NoConsumer { stream: StreamRef, origin: StreamRef, name: String },
     /// The origin has refused to create the consumer for the mirror or source.
     Refused { stream: StreamRef, origin: StreamRef, error: String },
     /// The mirror or source works, and `tally` counts the origin's messages by status.
@@ -50,17 +50,19 @@ impl SourcingCause {
                 "No domain was given, so the mirror would have been its own origin. To mirror {origin}, use \
                  the JetStream domain `{domain}`."
             )),
-            Self::NoConsumer { origin, name } => says(format!(
-                "This mirror or source uses the consumer {name}, which does not exist on {origin}."
+            Self::NoConsumer { stream, origin, name } => says(format!(
+                "{} copies through the consumer {name}, which does not exist on {origin}.",
+                stream.capitalized()
             )),
             Self::Refused { stream, origin, error } => {
                 says(format!("{} refused to deliver to {stream}: {error}.", origin.capitalized()))
                     .clue(stream.info(), "Error")
             }
             Self::Counted { origin, tally, .. } => says(tally.explain(origin)),
-            Self::OriginEmpty { stream, origin, .. } => {
-                says(format!("{} has nothing to copy: {origin} is empty.", stream.capitalized()))
-            }
+            Self::OriginEmpty { stream, origin, .. } => says(format!(
+                "{} has nothing to copy from {origin}, which is empty.",
+                stream.capitalized()
+            )),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Describes the final status of a message for a reader, from the record alone.
 
+use windtunnel_engine::jetstream::store::StoredId;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{ConsumerConfig, DeliverPolicy};
 use windtunnel_engine::world::results::{
@@ -28,7 +29,7 @@ pub(crate) fn describe_final(
             {
                 describe_already_gone(past, message, "consumer was created")
             }
-            MessageStatus::BeforeStart => Some(describe_start(config, message.id.seq)),
+            MessageStatus::BeforeStart => Some(describe_start(config, message.id)),
             MessageStatus::Missed(why) => Some(missed(past, message, why, "consumer", "delivered")),
             _ => None,
         };
@@ -67,10 +68,15 @@ pub fn describe_max_deliver(max: u64) -> String {
 }
 
 /// Describes a message before the start of a consumer. No update can change where a consumer starts.
-pub(crate) fn describe_start(config: &ConsumerConfig, seq: u64) -> String {
+pub(crate) fn describe_start(config: &ConsumerConfig, id: StoredId) -> String {
     let why = match config.deliver_policy {
-        DeliverPolicy::ByStartSequence if seq < config.opt_start_seq => {
+        DeliverPolicy::ByStartSequence if id.seq < config.opt_start_seq => {
             format!("the consumer was set to start at sequence {}", config.opt_start_seq)
+        }
+        DeliverPolicy::ByStartTime
+            if config.opt_start_time.as_ref().is_some_and(|it| id.at < it.at()) =>
+        {
+            "it was stored before the consumer's `opt_start_time`".to_owned()
         }
         policy @ (DeliverPolicy::New | DeliverPolicy::Last | DeliverPolicy::LastPerSubject) => {
             format!("the consumer was created with `deliver_policy: {}`", api_name(policy))
@@ -109,7 +115,7 @@ fn describe_ack(past: Past<'_>, ack: Acknowledgement, deliveries: &Deliveries) -
 pub(crate) fn describe_redelivery(deliveries: &Deliveries) -> Option<String> {
     let reason = deliveries.again?;
     let why = match reason {
-        RedeliveryReason::Restart => "the consumer was reset or had lost its state".to_owned(),
+        RedeliveryReason::Restart => "the consumer had gone back to an earlier position".to_owned(),
         RedeliveryReason::Nak { delay: Span::ZERO, has_backoff: false } => "of a nak".to_owned(),
         RedeliveryReason::Nak { delay: Span::ZERO, .. } => {
             "of a nak without a delay. The `backoff` applies only when the ack wait expires"
@@ -173,8 +179,7 @@ pub(crate) fn missed(
         }
         Miss::Lost => format!("its stream lost it in a fault before it was {verb}."),
         Miss::SequenceReused => format!(
-            "its stream reused this sequence number after being recreated or losing messages. The {reader} \
-             had already passed that number."
+            "its stream had used this sequence number before, and the {reader} had already passed it."
         ),
         Miss::KnownId => {
             "a message with the same `Nats-Msg-Id` had already been stored here.".to_owned()

@@ -6,6 +6,7 @@ use windtunnel_engine::world::MessageStatus;
 use windtunnel_engine::world::results::Acknowledgement;
 use windtunnel_text::{count, grouped};
 
+use crate::explanation::uncapitalized;
 use crate::stream_ref::StreamRef;
 
 /// The status of a message for one reader, with its description.
@@ -65,17 +66,15 @@ impl ReaderStatus {
         if is_ordinary {
             return None;
         }
-        let (first, rest) = self.recorded.as_ref()?.split_at_checked(1)?;
-        Some(format!("Message {} was {}{rest}", self.seq, first.to_lowercase()))
+        Some(format!("Message {} was {}", self.seq, uncapitalized(self.recorded.as_ref()?)))
     }
 
     /// Returns its text, for a place that does not name the message: "Message 3 was filtered out: …".
     fn text_with_sequence(&self) -> String {
-        let (first, rest) = self.text.split_at_checked(1).unwrap_or_default();
         let is_state =
             matches!(self.status, MessageStatus::Waiting(_) | MessageStatus::BeforeStart);
         let verb = if is_state { "is" } else { "was" };
-        format!("Message {} {verb} {}{rest}", self.seq, first.to_lowercase())
+        format!("Message {} {verb} {}", self.seq, uncapitalized(&self.text))
     }
 
     /// Returns its text for a diagnosis. For a redelivered message, that is the reason for the redelivery.
@@ -110,19 +109,16 @@ impl Tally {
         )
     }
 
-    /// Returns the counts as a sentence or two: "The stream has 12 messages (7 filtered out, 5 waiting)."
-    pub fn summary(&self) -> String {
-        format!("The stream has {}", self.counted())
-    }
-
-    fn counted(&self) -> String {
+    /// Returns the counts as a sentence or two: "ORDERS has 12 messages (7 filtered out, 5 waiting)."
+    /// `stream` begins the sentence.
+    pub fn summary(&self, stream: &str) -> String {
         let older = (self.older > 0).then_some(("too old to check", self.older));
         let counts = older.into_iter().chain(self.counts.iter().copied());
         let counts: Vec<String> =
             counts.map(|(label, n)| format!("{} {label}", grouped(n))).collect();
         let stored = match self.total {
-            0 => "0 messages.".to_owned(),
-            total => format!("{} ({}).", count(total, "message"), counts.join(", ")),
+            0 => format!("{stream} has 0 messages."),
+            total => format!("{stream} has {} ({}).", count(total, "message"), counts.join(", ")),
         };
         if self.missed_and_gone == 0 {
             return stored;
@@ -138,16 +134,16 @@ impl Tally {
     }
 
     /// Returns the summary, and the notable status with the number of its message.
-    pub fn describe(&self) -> String {
+    pub fn describe(&self, stream: &str) -> String {
         match &self.notable {
-            Some(status) => format!("{} {}", self.summary(), status.text_with_sequence()),
-            None => self.summary(),
+            Some(status) => format!("{} {}", self.summary(stream), status.text_with_sequence()),
+            None => self.summary(stream),
         }
     }
 
     /// Returns the text of a diagnosis: the notable status, and then the summary of its stream.
     pub(crate) fn explain(&self, stream: &StreamRef) -> String {
-        let summary = format!("{} has {}", stream.capitalized(), self.counted());
+        let summary = self.summary(&stream.capitalized());
         match &self.notable {
             Some(status) => format!("{} {summary}", status.as_cause()),
             None => summary,

@@ -1,9 +1,10 @@
 //! Finds in a stream's record why it has no new message.
 
+use windtunnel_engine::jetstream::stream::Replacement;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::bucket::BucketKind;
-use windtunnel_engine::world::results::RemovalCause;
-use windtunnel_engine::world::{StreamView, World};
+use windtunnel_engine::world::results::{RemovalCause, Schedule};
+use windtunnel_engine::world::{ConsumerView, StreamView, World};
 
 use crate::cause::absence::AbsenceCause;
 use crate::explanation::Found;
@@ -47,6 +48,43 @@ pub(crate) fn latest_event(world: &World, view: &StreamView<'_>) -> Option<Found
         return None;
     }
     Some(Found { cause: AbsenceCause::NoMarker { stream }, moment: Some(removal.event) })
+}
+
+/// Returns the cause in a stream's past for which one of its consumers has nothing new, if there is one.
+pub(crate) fn for_consumer(
+    world: &World,
+    view: &StreamView<'_>,
+    consumer: &ConsumerView<'_>,
+) -> Option<Found<AbsenceCause>> {
+    let config = consumer.config()?;
+    latest_event(world, view).or_else(|| removed_schedule(world, view, |it| config.matches(it)))
+}
+
+/// Returns the cause if a stream has removed its latest schedule for a wanted subject before that schedule
+/// had ended, and has stored no wanted message since.
+pub(crate) fn removed_schedule(
+    world: &World,
+    view: &StreamView<'_>,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Option<Found<AbsenceCause>> {
+    let key = view.key();
+    let Schedule { id, target } =
+        world.stream_log(&key)?.schedules.iter().rfind(|it| is_wanted(&it.target))?;
+    let placement = world.tracked_as(&key, *id)?.placement(&key, *id)?;
+    let removal = placement.removal.as_deref()?;
+    let mut later = world.placements(&key).take_while(|it| it.moment > removal.moment);
+    if removal.cause == RemovalCause::Replaced(Replacement::ScheduleEnd)
+        || later.any(|it| is_wanted(&it.subject))
+    {
+        return None;
+    }
+    let cause = AbsenceCause::ScheduleRemoved {
+        seq: id.seq,
+        subject: placement.subject.clone(),
+        target: target.clone(),
+        removal: removal.clone(),
+    };
+    Some(Found { cause, moment: Some(removal.event) })
 }
 
 /// Returns whether a stream is a bucket that an application watches.

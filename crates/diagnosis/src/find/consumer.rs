@@ -6,7 +6,7 @@ use windtunnel_engine::nats::api::ConsumerInfo;
 use windtunnel_engine::world::results::{Miss, Request};
 use windtunnel_engine::world::{ConsumerView, MessageStatus, StreamReader, StreamView, World};
 
-use super::absence;
+use super::{absence, message};
 use crate::cause::Cause;
 use crate::cause::consumer::{ConsumerCause, ConsumerReason};
 use crate::explanation::Found;
@@ -15,9 +15,17 @@ use crate::stream_ref::StreamRef;
 
 /// Returns why a stream has no consumer with this name.
 pub(crate) fn missing(world: &World, view: &StreamView<'_>, name: &str) -> Found<ConsumerCause> {
-    let log = world.latest_consumer(&view.key(), name).and_then(|key| world.consumer_log(key));
+    let log_on = |stream| world.consumer_log(world.latest_consumer(stream, name)?);
+    let key = view.key();
+    let earlier_log = || {
+        let mut streams = world.streams_ever_at(&view.address()).into_iter().rev();
+        streams.find_map(|(stream, _)| log_on(stream)).filter(|log| log.is_deleted_with_stream)
+    };
+    let log = log_on(&key).or_else(earlier_log);
     let deletion = log.and_then(|log| log.deletion);
-    let reason = if let Some(threshold) = log.and_then(|log| log.expired_after) {
+    let reason = if log.is_some_and(|log| log.key.stream != key) {
+        ConsumerReason::DeletedWithStream
+    } else if let Some(threshold) = log.and_then(|log| log.expired_after) {
         ConsumerReason::Expired { threshold }
     } else {
         let others = world.consumers_of(view.cluster, view.name);
@@ -56,7 +64,7 @@ pub(crate) fn no_delivery(
         return None;
     }
     if !tally.has_open_messages()
-        && let Some(found) = absence::latest_event(world, view)
+        && let Some(found) = absence::for_consumer(world, view, consumer)
     {
         return Some(found.map(Cause::Absence));
     }
@@ -98,12 +106,17 @@ pub(crate) fn empty_wait(world: &World, view: &ConsumerView<'_>) -> Option<Found
     }
     let tally = Box::new(tally(world, &stream, StreamReader::Consumer(view)));
     if !tally.has_open_messages()
-        && let Some(found) = absence::latest_event(world, &stream)
+        && let Some(found) = absence::for_consumer(world, &stream, view)
     {
         return Some(found.map(Cause::Absence));
     }
     let moment = match &tally.notable {
-        None if tally.total == 0 => return found(ConsumerReason::Empty),
+        None if tally.total == 0 => {
+            return found(match message::not_copied(world, &stream, None) {
+                Some(message) => ConsumerReason::NothingCopied(Box::new(message)),
+                None => ConsumerReason::Empty,
+            });
+        }
         Some(it) if !matches!(it.status, MessageStatus::Waiting(_)) => it.moment,
         _ => return None,
     };

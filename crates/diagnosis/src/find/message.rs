@@ -1,14 +1,17 @@
 //! Finds in a stream's record why a message or a key is missing, or is stored twice.
 
+use windtunnel_engine::client::Dialect;
 use windtunnel_engine::client::kv::Operation;
+use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::jetstream::stream::MSG_ID;
+use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
 use windtunnel_engine::world::results::{Placement, RemovalCause, Removed};
-use windtunnel_engine::world::{StreamView, World};
+use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView, World};
 
-use crate::cause::message::{Fate, Marker, MessageCause, Wanted};
+use crate::cause::message::{Fate, Marker, MessageCause, NotCopied, Wanted};
 use crate::explanation::Found;
-use crate::status::is_deleted_object;
+use crate::status::{is_deleted_object, status};
 use crate::stream_ref::StreamRef;
 
 /// Returns why a stream lacks a message, or `None` if it has the message.
@@ -49,12 +52,7 @@ pub(crate) fn missing(
                 Found::in_state(Fate::ObjectDeleted { by: writer_of(last) })
             }
             Some(last) => {
-                let marker = match Revision::from_message(last).operation {
-                    Operation::Put => return None,
-                    _ if last.header("Nats-Marker-Reason") == Some("MaxAge") => Marker::Expiry,
-                    Operation::Purge => Marker::Purge,
-                    _ => Marker::Delete,
-                };
+                let marker = Marker::from_message(last)?;
                 Found::in_state(Fate::Marked { revision: last.seq, marker, by: writer_of(last) })
             }
             None if let Some(pattern) = pattern_for_any_bucket(subject)
@@ -82,7 +80,80 @@ pub(crate) fn missing(
             }
         },
     };
+    let fate = match fate.cause {
+        Fate::NotSeen | Fate::NotYet { .. } => earlier_fate(world, view, &wanted).unwrap_or(fate),
+        _ => fate,
+    };
     Some(fate.map(|fate| MessageCause { stream: StreamRef::from_view(world, view), wanted, fate }))
+}
+
+/// Returns the fate of a message that a stream has never had: in its origin, or in a deleted stream of its
+/// name.
+fn earlier_fate(world: &World, view: &StreamView<'_>, wanted: &Wanted) -> Option<Found<Fate>> {
+    if let Some(message) = not_copied(world, view, Some(wanted)) {
+        let moment = message.status.moment;
+        return Some(Found { cause: Fate::NotCopied(Box::new(message)), moment });
+    }
+    let Wanted::Subject(subject) = wanted else { return None };
+    let mut streams = world.streams_ever_at(&view.address()).into_iter().rev();
+    let last =
+        streams.find_map(|(key, _)| world.placements(key).find(|it| *it.subject == **subject))?;
+    let removal = last.removal.as_deref()?;
+    if removal.cause != RemovalCause::StreamDeleted || may_be_marker(world, last) {
+        return None;
+    }
+    Some(Found { cause: Fate::Removed(removal.clone()), moment: Some(removal.event) })
+}
+
+/// Returns the latest wanted message of an origin, if a stream has not copied it. Without `wanted`, any
+/// message is wanted.
+pub(crate) fn not_copied(
+    world: &World,
+    view: &StreamView<'_>,
+    wanted: Option<&Wanted>,
+) -> Option<NotCopied> {
+    // A transform may give a key or an object the subject of another bucket.
+    let pattern = match wanted {
+        Some(Wanted::Subject(subject)) => pattern_for_any_bucket(subject),
+        _ => None,
+    };
+    let is_wanted = |placement: &&Placement| match wanted {
+        Some(Wanted::Seq(seq)) => view.mirror().is_some() && placement.id.seq == *seq,
+        Some(Wanted::Subject(subject)) => {
+            matches(pattern.as_ref().unwrap_or(subject), &placement.subject)
+        }
+        None => true,
+    };
+    view.origins().find_map(|source| {
+        let origin = world.stream(world.origin_cluster(view.cluster, source)?, &source.name)?;
+        let key = origin.key();
+        let message = world.placements(&key).find(is_wanted)?.into();
+        let status = status(world, &origin, message, StreamReader::Copy { stream: view, source });
+        if matches!(status.status, MessageStatus::Copied(_)) {
+            return None;
+        }
+        Some(NotCopied { origin: StreamRef::from_view(world, &origin), status })
+    })
+}
+
+/// Returns the cause if nats.go cannot read the newest meta message that matches a filter.
+pub(crate) fn unreadable_meta(
+    world: &World,
+    view: &StreamView<'_>,
+    filter: &str,
+) -> Option<MessageCause> {
+    let last = view.best()?.stream.store().load_last(filter)?;
+    if ObjectInfo::read(&last.payload, Dialect::Go).is_ok() {
+        return None;
+    }
+    let info = ObjectInfo::read(&last.payload, Dialect::Python);
+    let fate = Fate::Unreadable {
+        seq: last.seq,
+        by: world.tracked(view, last).and_then(|it| Some(it.client.as_ref()?.to_string())),
+        has_empty_mtime: info.is_ok_and(|it| it.deleted && it.mtime.is_empty()),
+    };
+    let wanted = Wanted::Subject(filter.to_owned());
+    Some(MessageCause { stream: StreamRef::from_view(world, view), wanted, fate })
 }
 
 /// Returns whether a removed message can have been a marker: it was empty, and a key's or a server's own.

@@ -10,6 +10,7 @@ pub(crate) mod stream;
 pub(crate) mod subscription;
 
 use windtunnel_engine::kernel::ProcId;
+use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::{Addressee, ClusterId, Obstacle, StreamView, World};
 
 use crate::cause::Cause;
@@ -52,12 +53,17 @@ pub(crate) fn missing_message(
     wanted: Wanted,
 ) -> Option<Found<Cause>> {
     let found = message::missing(world, view, wanted)?;
-    if matches!(found.cause.fate, Fate::NotYet { .. } | Fate::NotSeen)
+    if matches!(found.cause.fate, Fate::NotYet { .. } | Fate::NotSeen | Fate::NotCopied(_))
         && let Some(absence) = absence::latest_event(world, view)
         && let AbsenceCause::Lost { was, .. } = absence.cause
         && !matches!(found.cause.wanted, Wanted::Seq(seq) if seq > was)
     {
         return Some(absence.map(Cause::Absence));
+    }
+    if let (Fate::NotSeen, Wanted::Subject(subject)) = (&found.cause.fate, &found.cause.wanted)
+        && let Some(schedule) = absence::removed_schedule(world, view, |it| matches(subject, it))
+    {
+        return Some(schedule.map(Cause::Absence));
     }
     Some(found.map(Cause::Message))
 }

@@ -10,6 +10,7 @@ use windtunnel_engine::world::{
 };
 use windtunnel_text::times;
 
+use crate::cause::removal::removal_clause;
 use crate::cause::state::{NO_LEADER, REDELIVERY};
 use crate::cause::status::{
     describe_filtered_out, describe_final, describe_max_deliver, describe_start,
@@ -96,6 +97,13 @@ impl AtConsumer<'_> {
         if is_wanted_too_late(status, message, StreamReader::Consumer(view)) {
             text.push_str(" The filter was changed later, but that does not rewind the consumer.");
         }
+        if let Some(removal) = message.removal
+            && status == MessageStatus::FilteredOut
+            && consumer.matches(message.subject)
+        {
+            let removal = removal_clause(world.past(), removal);
+            text.push_str(&format!(" The filter was changed later. The message {removal}."));
+        }
         if is_done_late(world, view, message) {
             text.push_str(" An app finished processing it anyway.");
         }
@@ -126,7 +134,7 @@ impl AtConsumer<'_> {
             MessageStatus::FilteredOut => {
                 describe_filtered_out(message.subject, config.filters(), Tense::Present)
             }
-            MessageStatus::BeforeStart => describe_start(config, message.id.seq),
+            MessageStatus::BeforeStart => describe_start(config, message.id),
             MessageStatus::Waiting(Some(hold)) => {
                 format!("Waiting because {}.", self.describe_hold(hold))
             }
@@ -165,7 +173,7 @@ impl AtConsumer<'_> {
         let Self { world, view, config, .. } = *self;
         let log = world.consumer_log(&view.key());
         let details = match hold {
-            Hold::Paused(end) | Hold::Pacing(end) => {
+            Hold::Paused(end) | Hold::Replay(end) | Hold::RateLimit(end) => {
                 format!(" ({} left)", rounded_span(end.since(world.now())))
             }
             Hold::NoSubscriber if !has_inbox(config) => {

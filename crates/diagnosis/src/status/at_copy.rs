@@ -37,6 +37,11 @@ impl AtCopy<'_> {
                     "Before the start: the {reader} starts at sequence {}.",
                     source.opt_start_seq
                 ),
+                _ if source.starts_after(message.id.seq, message.id.at) => {
+                    format!(
+                        "Before the start: it was stored before the {reader}'s `opt_start_time`."
+                    )
+                }
                 _ => "Before the start.".to_owned(),
             },
             MessageStatus::Missed(_) if self.has_lost_copy() => {
@@ -50,6 +55,10 @@ impl AtCopy<'_> {
                     refusal::reason(error)
                 )
             }
+            MessageStatus::Missed(Miss::SequenceReused) if self.is_origin_recreated() => format!(
+                "Missed permanently: its stream was deleted and created again, and so reused this sequence \
+                 number. The {reader} had already passed that number."
+            ),
             MessageStatus::Missed(why) => missed(world.past(), message, why, reader, "copied"),
             MessageStatus::Waiting(_) if message.removal.is_some() => {
                 "Not yet copied and no longer in the origin.".to_owned()
@@ -95,6 +104,21 @@ impl AtCopy<'_> {
             let stored = best.stream.store().get(place.id.seq);
             place.removal.is_none() && stored.is_none_or(|it| it.id() != place.id)
         })
+    }
+
+    /// Returns whether the mirror or source has followed a deleted origin that had the message's sequence.
+    fn is_origin_recreated(&self) -> bool {
+        let Self { world, message, copy, source } = *self;
+        let key = copy.key();
+        let Some(log) = world.stream_log(&key).and_then(|log| log.copy(source)) else {
+            return false;
+        };
+        let Some(address) = world.origin_address(&key, source) else { return false };
+        let origins = world.streams_ever_at(&address);
+        let [.., (earlier, earlier_log), (_, current_log)] = origins[..] else { return false };
+        earlier_log.deletion.is_some()
+            && log.since < current_log.since
+            && world.tracked_at(earlier, message.id.seq, Time::MAX).is_some()
     }
 
     /// Returns the sentence about the removal of the copy with this sequence, after a space.

@@ -3,6 +3,7 @@
 
 mod at_consumer;
 mod at_copy;
+mod copied_removals;
 mod reader;
 mod storage;
 mod tally;
@@ -11,6 +12,7 @@ pub use crate::cause::removal::describe_removal;
 pub use crate::cause::status::describe_max_deliver;
 pub use crate::cause::tally::{ReaderStatus, Tally};
 pub use at_consumer::{DELETED_BEFORE_ACK, is_done_late, is_left_behind};
+pub use copied_removals::describe_removals_at_origin;
 pub use reader::status;
 pub(crate) use storage::is_deleted_object;
 pub use storage::{describe_storage, describe_stream};

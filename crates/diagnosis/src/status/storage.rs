@@ -7,12 +7,14 @@ use windtunnel_engine::client::kv::Operation;
 use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::jetstream::store::StoredMessage;
 use windtunnel_engine::jetstream::stream::Stream;
-use windtunnel_engine::nats::api::{Discard, Limit, Retention};
+use windtunnel_engine::nats::api::{AckPolicy, Discard, Limit, Retention};
 use windtunnel_engine::world::bucket::{BucketKind, Revision, SubjectKind};
 use windtunnel_engine::world::results::DETAILED_MESSAGES;
 use windtunnel_engine::world::{StreamView, World};
 use windtunnel_text::{count, list};
 
+use super::copied_removals::describe_copy;
+use crate::cause::message::Marker;
 use crate::cause::removal::{self, limit_name};
 use crate::explanation::{Tense, rounded_span};
 
@@ -36,7 +38,7 @@ pub fn describe_storage(
         }
     }];
     if is_copy {
-        sentences.push("It is a copy, so removing the original does not affect it.".to_owned());
+        sentences.push(describe_copy(config.allow_rollup_hdrs).to_owned());
     }
     let limits = best.stream.limits_of(message);
     for &limit in &limits {
@@ -77,17 +79,25 @@ fn describe_role(view: &StreamView<'_>, message: &Arc<StoredMessage>, is_copy: b
     let store = view.best().map(|best| best.stream.store());
     let is_last =
         store.and_then(|it| it.last_of(&message.subject)).is_some_and(|it| it.seq == message.seq);
-    match (SubjectKind::parse(&message.subject), Revision::from_message(message).operation) {
+    let allows_rollups = view.config().is_some_and(|it| it.allow_rollup_hdrs);
+    // A purge of a key is a rollup.
+    let purge = if allows_rollups { " Purging the key removes it." } else { "" };
+    let text = match (SubjectKind::parse(&message.subject), Marker::from_message(message)) {
         (Some(SubjectKind::Key { .. }), _) if !is_last => {
-            "It is an earlier revision of its key. Purging the key removes it."
+            &format!("It is an earlier revision of its key.{purge}")
         }
-        (Some(SubjectKind::Key { .. }), Operation::Put) => {
-            "It is the current value of its key. Purging the key removes it."
+        (Some(SubjectKind::Key { .. }), None) => {
+            &format!("It is the current value of its key.{purge}")
         }
-        (Some(SubjectKind::Key { .. }), _) if is_copy => "It marks its key as deleted.",
-        (Some(SubjectKind::Key { .. }), _) => {
-            "It marks its key as deleted and counts as a value in the bucket. `nats kv compact` can remove \
-             it."
+        (Some(SubjectKind::Key { .. }), Some(marker)) if is_copy => {
+            &format!("It marks its key as {}.", marker.state())
+        }
+        (Some(SubjectKind::Key { .. }), Some(marker)) => &format!(
+            "It marks its key as {} and counts as a value in the bucket. `nats kv compact` can remove it.",
+            marker.state()
+        ),
+        (Some(SubjectKind::Meta { .. }), _) if is_deleted_object(message) && is_copy => {
+            "It describes a deleted object. The purge of its chunks in the origin is not copied."
         }
         (Some(SubjectKind::Meta { .. }), _) if is_deleted_object(message) => {
             "It describes a deleted object. A delete purges the chunks but keeps this message so that \
@@ -104,8 +114,8 @@ fn describe_role(view: &StreamView<'_>, message: &Arc<StoredMessage>, is_copy: b
              replaced or deleted."
         }
         (None, _) => "With `retention: limits`, it stays after it is delivered and acknowledged.",
-    }
-    .to_owned()
+    };
+    text.to_owned()
 }
 
 /// Returns for whom a stream with interest or work queue retention keeps a message.
@@ -121,6 +131,10 @@ fn describe_retention(
     let kind =
         if retention == Retention::WorkQueue { "The work queue" } else { "Interest retention" };
     let has_consumer = hosted.consumers.values().any(|it| it.consumer.matches(&message.subject));
+    let has_reader_without_acks =
+        names.iter().filter_map(|name| hosted.consumers.get(*name)).any(|it| {
+            matches!(it.consumer.config().ack_policy, AckPolicy::None | AckPolicy::FlowControl)
+        });
     match names.as_slice() {
         [] if retention == Retention::WorkQueue && !has_consumer => {
             "No consumer matches its subject. The work queue keeps it until a consumer delivers it and \
@@ -131,6 +145,8 @@ fn describe_retention(
             "No consumer needs it.".to_owned()
         }
         [] => "No consumer matches its subject, so no ack will remove it.".to_owned(),
+        [name] if has_reader_without_acks => format!("{kind} keeps it for the consumer {name}."),
+        names if has_reader_without_acks => format!("{kind} keeps it for the consumers {}.", list(names)),
         [name] => format!("{kind} keeps it until the consumer {name} receives an ack for it."),
         names => format!(
             "{kind} keeps it until each of the consumers {} receives an ack for it.",
@@ -192,10 +208,11 @@ fn describe_contents(stream: &Stream) -> Option<String> {
         (Some(BucketKind::Store(_)), _) => return None,
         (None, Retention::Limits) => "With `retention: limits`, an ack removes nothing.",
         (None, Retention::Interest) => {
-            "A message stays until every matching consumer has received an ack for it or has been \
-             deleted."
+            "With `retention: interest`, a message is removed once no consumer needs it."
         }
-        (None, Retention::WorkQueue) => "A message stays until its consumer has received an ack.",
+        (None, Retention::WorkQueue) => {
+            "With `retention: workqueue`, a message is removed once its consumer is done with it."
+        }
     };
     Some(text.to_owned())
 }

@@ -6,6 +6,7 @@
 //! - `! LINE` runs the line, and diagnoses its call.
 //! - `? stream NAME`, `? consumer STREAM NAME`, `? message STREAM SEQUENCE` and `? app NAME` diagnose that.
 //! - `? status STREAM SEQUENCE` asks for the status of a message.
+//! - `? remedies` lists the remedies for the last line, and `? failures` the recorded failures of all lines.
 //!
 //! Any other line must succeed, unless it begins with `fails`; then it must fail. The last line, after `=`,
 //! is the whole expected text, or `nothing`. `SNAPSHOTS=overwrite` renews those lines; read what has changed.
@@ -90,6 +91,24 @@ fn message_status(console: &Console, query: &str) -> Option<String> {
     Some(texts.join(" "))
 }
 
+/// Returns the labels of the remedies or the recorded failures, if the query of a case asks for them.
+fn listing(console: &Console, query: &str) -> Option<Vec<String>> {
+    let Console { session, world, observer, .. } = console;
+    match query {
+        "? remedies" => {
+            let remedies = diagnosis(console, query).expect("a diagnosis").remedies;
+            Some(remedies.into_iter().map(|it| it.label).collect())
+        }
+        "? failures" => {
+            let failures = session.entries().iter().filter_map(|entry| {
+                crate::recorded_failure(entry, &session.render(entry, world), world, observer)
+            });
+            Some(failures.collect())
+        }
+        _ => None,
+    }
+}
+
 /// Applies the remedy with the index `choice`, then the first of each diagnosis until there is none, and
 /// repeats the call.
 fn apply_remedies(console: &mut Console, query: &str, mut choice: usize) -> Result<(), String> {
@@ -127,7 +146,7 @@ fn apply_remedies(console: &mut Console, query: &str, mut choice: usize) -> Resu
 /// The result of a case.
 struct Played {
     text: String,
-    /// `None` for a status, or if there is no diagnosis.
+    /// `None` for a status or a listing, or if there is no diagnosis.
     cause: Option<Cause>,
 }
 
@@ -157,6 +176,10 @@ fn play(lines: &str) -> Result<Played, String> {
             text: message_status(&console, query).ok_or("there is no such message")?,
             cause: None,
         });
+    }
+    if let Some(texts) = listing(&console, query) {
+        let text = if texts.is_empty() { "nothing".to_owned() } else { texts.join(" | ") };
+        return Ok(Played { text, cause: None });
     }
     let Some(found) = diagnosis(&console, query) else {
         return Ok(Played { text: "nothing".to_owned(), cause: None });

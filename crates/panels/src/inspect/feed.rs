@@ -4,8 +4,10 @@
 use std::sync::Arc;
 
 use serde_json::json;
+use windtunnel_diagnosis::status::describe_removals_at_origin;
 use windtunnel_engine::jetstream::sourcing::{Phase, SourcingKind};
 use windtunnel_engine::nats::api::to_json_text;
+use windtunnel_engine::world::ConsumerView;
 use windtunnel_model::{Fact, Inspection, Row, Section, Tab, Tone};
 use windtunnel_query::Entity;
 use windtunnel_query::copies::feed::Feed;
@@ -19,10 +21,6 @@ use super::parts::{
     row, stat, table,
 };
 
-/// A sentence about the changes that are never copied.
-const NOT_REPLICATED: &str = "Removals are not copied. A message that is removed from the origin remains \
-    in this stream. A key's delete marker is a message, so it is copied.";
-
 pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     let feed = Feed::find(names.world(), entity)?;
     let mut badges = vec![
@@ -33,7 +31,7 @@ pub(super) fn inspect(names: Names<'_>, entity: &Entity) -> Option<Inspection> {
     let mut status_sections = vec![note(feed.state.explanation())];
     status_sections.push(facts("", overview(names, &feed)));
     status_sections.extend(transforms(&feed));
-    status_sections.push(facts("Internal consumer at the origin", consumer(names, &feed)));
+    status_sections.push(facts("Consumer at the origin", consumer(names, &feed)));
     status_sections.push(removed_at_origin(names, &feed));
 
     let mut tabs = vec![Tab { name: "Status", sections: status_sections }];
@@ -84,7 +82,7 @@ fn overview(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
     list.push(fact(
         "copies",
         match feed.source.filter_subject.as_str() {
-            "" if feed.source.subject_transforms.is_empty() => "everything",
+            "" if feed.source.subject_transforms.is_empty() => "all subjects",
             "" => "subjects that its transforms match",
             filter => filter,
         },
@@ -104,6 +102,9 @@ fn overview(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
     list.push(fact(
         "sequences",
         match feed.kind {
+            SourcingKind::Mirror if feed.has_shifted_sequences() => {
+                "some are lower than in the origin"
+            }
             SourcingKind::Mirror => "the same as in the origin",
             SourcingKind::Source => "new ones; the original is in the Nats-Stream-Source header",
         },
@@ -122,7 +123,7 @@ fn transforms(feed: &Feed<'_>) -> Option<Section> {
     (!rows.is_empty()).then(|| table(title, vec!["Original subject", "New subject"], rows, ""))
 }
 
-/// Describes the internal consumer at the origin, which is visible only here.
+/// Describes the consumer at the origin, which the API may not list.
 fn consumer(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
     let Some(view) = &feed.view else {
         return vec![fact("consumer", "none: the stream has no leader")];
@@ -139,7 +140,10 @@ fn consumer(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
                 }
                 _ => fact("consumer", format!("{consumer} (no longer exists)")),
             });
-            list.push(fact("kind", "internal push consumer, not listed by the API"));
+            let at_origin = feed
+                .origin_cluster
+                .and_then(|cluster| names.world().consumer(cluster, &feed.source.name, consumer));
+            list.extend(at_origin.map(|it| fact("kind", consumer_kind(&it))));
             list.push(fact("delivers to", deliver));
             list.extend(view.origin_server.map(|server| process_fact(names, "on server", server)));
             list.push(fact("next check in", age(check_at.since(now))));
@@ -162,11 +166,25 @@ fn consumer(names: Names<'_>, feed: &Feed<'_>) -> Vec<Fact> {
     list
 }
 
-/// Returns the messages that the origin has removed and the stream still has.
+fn consumer_kind(consumer: &ConsumerView<'_>) -> &'static str {
+    if consumer.is_hidden() {
+        "internal push consumer, not listed by the API"
+    } else if consumer.config().is_some_and(|it| it.is_durable()) {
+        "durable push consumer"
+    } else {
+        "push consumer"
+    }
+}
+
+/// Returns the messages that the stream still has and the origin does not, or else what a removal at the
+/// origin would do.
 pub(super) fn removed_at_origin(names: Names<'_>, feed: &Feed<'_>) -> Section {
     let kept = feed.removed_at_origin(&names.world().streams());
     if kept.is_empty() {
-        return note(NOT_REPLICATED);
+        let copy = names.world().stream(feed.cluster, feed.stream);
+        let config = copy.as_ref().and_then(|it| it.config());
+        let allows_rollups = config.is_some_and(|it| it.allow_rollup_hdrs);
+        return note(&describe_removals_at_origin(feed.source, allows_rollups));
     }
     let message_row = |message: &Arc<StoredMessage>| Row {
         entity: Some(Entity::message(feed.cluster, feed.stream, message.seq)),
@@ -177,7 +195,7 @@ pub(super) fn removed_at_origin(names: Names<'_>, feed: &Feed<'_>) -> Section {
         ])
     };
     let rows = kept.iter().map(|message| message_row(message)).collect();
-    let title = format!("Removed in {}, still kept here", feed.origin());
+    let title = format!("No longer in {}, but still kept here", feed.origin());
     table(&title, vec!["Seq", "Subject", "Data"], rows, "")
 }
 

@@ -24,16 +24,11 @@ pub(super) fn sections(names: Names<'_>, view: &StreamView<'_>) -> Vec<Section> 
         let rows = inbound.iter().map(|feed| origin(feed)).collect();
         sections.push(table(title, columns, rows, ""));
         let rows = inbound.iter().map(|feed| progress(feed)).collect();
-        sections.push(table(
-            "Internal consumers",
-            vec!["Origin", "Last sequence", "Name"],
-            rows,
-            "",
-        ));
+        sections.push(table("Origin consumers", vec!["Origin", "Last sequence", "Name"], rows, ""));
         sections.extend(inbound.iter().map(|feed| removed_at_origin(names, feed)).take(1));
     }
     if !outbound.is_empty() {
-        let columns = vec!["Stream", "Status", "Internal consumer"];
+        let columns = vec!["Stream", "Status", "Consumer"];
         let rows = outbound.iter().map(|feed| follower(names, feed)).collect();
         sections.push(table("Mirrors and sources", columns, rows, ""));
     }

@@ -173,10 +173,14 @@ fn messages(names: Names<'_>, view: &StreamView<'_>, best: &Replica<'_>) -> Sect
         .collect();
     let left_out = stream_content::state(best.stream).messages.saturating_sub(rows.len() as u64);
     let columns = vec!["Seq", "Subject", "Data", "Age"];
-    let empty = if best.stream.config().subjects.is_empty() {
-        "No messages. This stream has no subjects and only copies from other streams."
-    } else {
-        "No messages. Publish to one of this stream's subjects."
+    let config = best.stream.config();
+    let empty = match (config.subjects.is_empty(), view.origins().next()) {
+        _ if config.sealed => "No messages. This stream is sealed.",
+        (false, _) => "No messages. Publish to one of this stream's subjects.",
+        (true, Some(_)) => {
+            "No messages. This stream has no subjects and only copies from other streams."
+        }
+        (true, None) => "No messages.",
     };
     let mut section = table("", columns, rows, empty);
     if let Section::Table { truncated, .. } = &mut section {

@@ -80,8 +80,7 @@ impl FeedState {
             Self::CatchingUp => "More messages are on their way from its origin.",
             Self::Starting => "It is asking its origin for a consumer to send the messages.",
             Self::Resuming => {
-                "A delivery was lost on the way, or could not be stored. To keep the messages in order, it \
-                 replaces its consumer with one that starts after its last message."
+                "It has given up its consumer, and is asking its origin for a new one."
             }
             Self::Stuck => "It has rejected a message, and copies nothing that comes after it.",
             Self::Waiting => {
@@ -92,7 +91,8 @@ impl FeedState {
                 "It no longer hears from its origin. After 10 s of silence, it asks for a new consumer."
             }
             Self::Unreachable => {
-                "Its origin is not responding. It keeps trying, backing off for up to two minutes."
+                "It has failed to get a consumer from its origin. It keeps trying, backing off for up to \
+                 two minutes."
             }
             Self::Superseded => {
                 "A promoted mirror has taken over from its origin, but this stream still copies from the \
@@ -369,6 +369,11 @@ impl<'a> Feed<'a> {
             text.push_str(&format!(", {takes}"));
         }
         format!("{text}: {}", self.lag().first().map_or("", String::as_str))
+    }
+
+    /// Returns whether a mirror has stored messages under lower sequences than they have in the origin.
+    pub fn has_shifted_sequences(&self) -> bool {
+        self.log.is_some_and(CopyLog::has_shifted)
     }
 
     /// Returns a message's sequence in the origin; none if it is not from there.

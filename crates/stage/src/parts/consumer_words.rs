@@ -102,7 +102,7 @@ pub(super) fn hold(cx: StageContext<'_>, consumer: &ConsumerView<'_>) -> Option<
     }
     let held = shown_hold(cx, consumer)?;
     let tone = match held {
-        Hold::Pacing(_) | Hold::Standby => Tone::Muted,
+        Hold::Replay(_) | Hold::RateLimit(_) | Hold::Standby => Tone::Muted,
         _ => Tone::Deliver,
     };
     note(&hold::labels(held), tone)

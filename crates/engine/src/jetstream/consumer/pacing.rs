@@ -51,6 +51,11 @@ impl<T> Pacer<T> {
         self.delayed.as_ref().map(|delayed| delayed.due)
     }
 
+    /// Returns whether the replay delays a delivery. The rate limit applies only after that delay.
+    pub(super) fn is_replaying_gap(&self) -> bool {
+        self.delayed.as_ref().is_some_and(|delayed| delayed.size.is_some())
+    }
+
     /// Returns the delayed delivery, if there is one.
     pub(super) fn delayed(&self) -> Option<&T> {
         self.delayed.as_ref().map(|delayed| &delayed.delivery)

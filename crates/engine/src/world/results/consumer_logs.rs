@@ -42,6 +42,8 @@ pub struct ConsumerLog {
     pub expired_after: Option<Span>,
     /// The event that has deleted it.
     pub deletion: Option<EventId>,
+    /// True if the deletion of its stream has deleted it.
+    pub is_deleted_with_stream: bool,
     /// The sequence from which on it has the details of every delivery.
     pub detailed_from: u64,
     /// The reason why it has refused its latest pull request, if it has.
@@ -208,8 +210,8 @@ impl ConsumerLogs {
             .find(|it| it.key == *key)
     }
 
-    /// Returns the consumer with a name that has last delivered a message. A delivery has only the name, and a
-    /// client may answer after the consumer was replaced.
+    /// Returns the consumer with a name that has last delivered a message. A delivery has only the name, and
+    /// a client may answer after the consumer was replaced.
     pub(super) fn deliverer(
         &self,
         stream: &StreamKey,
@@ -296,6 +298,23 @@ impl ConsumerLogs {
         }
     }
 
+    /// Reads the deletion of a replica of a stream. Its server has deleted the consumers just before.
+    pub(super) fn read_stream_deletion(
+        &mut self,
+        world: &World,
+        event: &Event,
+        stream: &StreamKey,
+    ) {
+        for (key, log) in Arc::make_mut(&mut self.0) {
+            if key.stream == *stream
+                && let Some(deletion) = log.deletion.and_then(|id| world.past().event(id))
+                && (deletion.place, deletion.at) == (event.place, event.at)
+            {
+                Arc::make_mut(log).is_deleted_with_stream = true;
+            }
+        }
+    }
+
     fn forget_old(&mut self) {
         let deletions = || self.0.values().filter_map(|log| log.deletion);
         if deletions().count() > MAX_DELETED_LOGS {
@@ -339,6 +358,7 @@ impl ConsumerLogs {
             earlier_filters: Vec::new(),
             expired_after: None,
             deletion: None,
+            is_deleted_with_stream: false,
             detailed_from: consumer.restored_until(),
             refused_pull: None,
             predecessor,

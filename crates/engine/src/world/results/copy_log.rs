@@ -76,6 +76,11 @@ impl CopyLog {
         self.rejections.get(&id)
     }
 
+    /// Returns whether a mirror has stored a message under another sequence than the origin's.
+    pub fn has_shifted(&self) -> bool {
+        !self.shifted.is_empty()
+    }
+
     /// Returns the origin's sequence of a message that a mirror has stored.
     pub fn origin_seq(&self, copy: StoredId) -> u64 {
         self.shifted.get(&copy).copied().unwrap_or(copy.seq)

@@ -84,7 +84,7 @@ pub use periods::{Downtime, Period};
 pub(super) use record::Record;
 pub use request::{OutcomeReason, Request, RequestProgress};
 pub use series::Measure;
-pub use stream_logs::{KnownId, StreamLog};
+pub use stream_logs::{KnownId, Schedule, StreamLog};
 pub use traffic::{PublishedMessage, Subscribed, Traffic};
 
 /// A header that identifies a message for the results, and means nothing to a server. A what-if without

@@ -1,27 +1,31 @@
 //! What each stream has removed and refused, and the logs of its mirror or sources. The state of a stream
 //! says only what it has.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use crate::jetstream::store::StoredId;
 use crate::jetstream::stream::Stream;
-use crate::kernel::{EventId, ProcId, Span};
+use crate::kernel::{EventId, ProcId, Span, Time};
 use crate::nats::api::StreamSource;
 use crate::nats::protocol::ClientOp;
+use crate::nats::{Message, Subject};
 use crate::server::Frame;
 use crate::world::{EventKind, World};
 
-use super::messages::{Messages, RemovalCause};
+use super::messages::{Messages, RemovalCause, digest};
 use super::placements::Placements;
 use super::request::MAX_CAUSES;
 use super::{CopyLog, HistoryPoint, StreamAddress, StreamKey};
+
+/// The number of a stream's latest schedules that are kept.
+const MAX_SCHEDULES: usize = 64;
 
 /// The history of a stream, which outlives it.
 #[derive(Debug, Clone, Default)]
 pub struct StreamLog {
     /// The moment at which its first replica was created.
-    pub(crate) since: HistoryPoint,
+    pub since: HistoryPoint,
     /// The event that has deleted it.
     pub deletion: Option<EventId>,
     /// True if a later stream has its address. Its servers may have lost it, or missed its deletion.
@@ -34,6 +38,8 @@ pub struct StreamLog {
     pub last_duplicate: Option<KnownId>,
     /// True if it has stored a message with a TTL of its own.
     pub has_had_ttl: bool,
+    /// The latest schedules that it has stored, oldest first. It may have removed them since.
+    pub schedules: VecDeque<Schedule>,
     /// The history of its mirror, or of each of its sources.
     pub(super) copies: Vec<CopyLog>,
 }
@@ -49,6 +55,15 @@ pub struct KnownId {
     pub window: Span,
     /// The event of the decision.
     pub event: EventId,
+}
+
+/// A message that tells its stream to publish to another subject later.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Schedule {
+    /// Its place in the stream.
+    pub id: StoredId,
+    /// Its `Nats-Schedule-Target`.
+    pub target: Subject,
 }
 
 /// The logs of all streams.
@@ -68,6 +83,14 @@ impl StreamLog {
     /// Returns the history of its mirror, or of one of its sources.
     pub fn copy(&self, source: &StreamSource) -> Option<&CopyLog> {
         self.copies.iter().find(|it| it.source == *source)
+    }
+
+    /// Records a schedule that the stream has stored.
+    pub(super) fn add_schedule(&mut self, schedule: Schedule) {
+        if self.schedules.len() == MAX_SCHEDULES {
+            self.schedules.pop_front();
+        }
+        self.schedules.push_back(schedule);
     }
 
     /// Returns the histories of its mirror or sources that have this origin.
@@ -180,6 +203,15 @@ impl StreamLogs {
                 log.copies.push(copy);
             }
         }
+    }
+}
+
+impl World {
+    /// Returns whether a publish is known to differ in subject or payload from a stream's message `seq`.
+    pub fn has_other_content(&self, stream: &StreamKey, seq: u64, publish: &Message) -> bool {
+        self.tracked_at(stream, seq, Time::MAX).is_some_and(|(_, stored)| {
+            stored.subject != publish.subject || stored.payload != digest(&[&publish.payload])
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 //! for every view model.
 
 use windtunnel_console::{Completion, ConsoleEntry, Form, Output, abridged};
-use windtunnel_diagnosis::{Caller, Diagnosis, Ending, diagnose_session};
+use windtunnel_diagnosis::{Caller, Diagnosis, Ending, diagnose_session, recorded_failure};
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::Download;
 use windtunnel_engine::kernel::{LoggedInput, Time};
@@ -111,9 +111,15 @@ impl Playback {
         caller.diagnose(&[CallId::Op(op)], Ending::Failed)
     }
 
-    /// If a console line printed no error but its message was not stored, returns the reason.
-    pub fn silent_failure(&self, entry: &ConsoleEntry) -> Option<String> {
-        windtunnel_diagnosis::silent_failure(entry, self.timeline.world(), self.timeline.facts())
+    /// Returns the recorded reason why a console line has failed, or has not stored its message. A lesson
+    /// explains its own lines.
+    pub fn recorded_failure(&self, entry: &ConsoleEntry, output: &Output) -> Option<String> {
+        let mut of_lesson =
+            self.playthrough().into_iter().flat_map(|play| play.session().entries());
+        if of_lesson.any(|it| std::ptr::eq(&raw const **it, entry)) {
+            return None;
+        }
+        recorded_failure(entry, output, self.timeline.world(), self.timeline.facts())
     }
 
     /// Returns the entries of the lesson's console and of the user's, on the current branch.

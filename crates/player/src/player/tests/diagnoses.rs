@@ -41,19 +41,23 @@ fn only_the_region_that_is_cut_off_says_so() {
 }
 
 #[test]
-fn the_reason_for_a_silent_failure_outlasts_the_rest_of_its_block() {
+fn the_reason_for_a_failure_outlasts_the_rest_of_its_block() {
     let mut player = open_playground("empty");
     player.type_text(
         "nats s add LOG --subjects log --max-msgs 1 --discard new --defaults
-         nats pub log a; nats pub log b
+         nats pub log a; nats pub log b; nats pub -J log b
          nats s edit LOG --max-msgs 9 -f; nats pub log c; nats s rm LOG -f",
     );
     while player.tick(1_000.0) {}
     let lines = player.playback.console_output();
-    let explained =
-        lines.iter().filter(|(entry, _)| player.playback.silent_failure(entry).is_some());
-    assert_eq!(lines.len(), 6);
-    assert_eq!(explained.map(|(entry, _)| &*entry.line).collect::<Vec<_>>(), ["nats pub log b"]);
+    let explained = lines
+        .iter()
+        .filter(|(entry, output)| player.playback.recorded_failure(entry, output).is_some());
+    assert_eq!(lines.len(), 7);
+    assert_eq!(
+        explained.map(|(entry, _)| &*entry.line).collect::<Vec<_>>(),
+        ["nats pub log b", "nats pub -J log b"]
+    );
 }
 
 #[test]

@@ -71,8 +71,10 @@ enum ReadState {
 /// A reason why a consumer does not deliver a message now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Hold {
-    /// Its rate limit or its replay at the original rate delays the next message until this time.
-    Pacing(Time),
+    /// Its replay at the original rate delays the next message until this time.
+    Replay(Time),
+    /// Its rate limit delays the next message until this time.
+    RateLimit(Time),
     /// It is paused until this time.
     Paused(Time),
     /// Its subscriber has not answered a flow control message.
@@ -101,7 +103,11 @@ impl LeaderState {
     pub(super) fn hold(&self, settings: &Settings, now: Time, kind: DeliveryKind) -> Option<Hold> {
         let config = &settings.config;
         if let Some(due) = self.pacer.deadline() {
-            return Some(Hold::Pacing(due));
+            return Some(if self.pacer.is_replaying_gap() {
+                Hold::Replay(due)
+            } else {
+                Hold::RateLimit(due)
+            });
         }
         if let Some(end) = settings.pause_end(now) {
             return Some(Hold::Paused(end));

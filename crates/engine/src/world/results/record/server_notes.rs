@@ -10,7 +10,7 @@ use crate::nats::api::{Limit, Retention, StreamSource};
 use crate::server::{Note, Removal, RemovedMessage, SourcingNote};
 use crate::world::bucket::BucketKind;
 use crate::world::results::messages::{RemovalCause, Removed};
-use crate::world::results::stream_logs::{KnownId, requester};
+use crate::world::results::stream_logs::{KnownId, Schedule, requester};
 use crate::world::results::{
     ConsumerLog, HistoryPoint, Placement, StreamKey, StreamLog, TrackedMessage,
 };
@@ -96,6 +96,7 @@ impl Record {
                 }
             }
             Note::StreamDeleted { messages, .. } => {
+                self.consumer_logs.read_stream_deletion(world, event, &stream);
                 self.publishes.subjects.remove(&stream);
                 self.misses.check_lacking(&self.stream_logs, |it| stream.is_at(it));
                 for id in messages.iter() {
@@ -290,6 +291,13 @@ impl Record {
             && let Some(log) = stream_logs.get_mut(stream)
         {
             log.has_had_ttl = true;
+        }
+        if replica.is_some_and(|it| it.config().allow_msg_schedules)
+            && publication.message.header("Nats-Schedule").is_some()
+            && let Some(target) = publication.message.header("Nats-Schedule-Target")
+            && let Some(log) = stream_logs.get_mut(stream)
+        {
+            log.add_schedule(Schedule { id, target: target.into() });
         }
         let subject = Arc::clone(&publication.message.subject);
         if publication.wanted {
