@@ -16,7 +16,7 @@ use windtunnel_text::{count, short};
 
 use super::app_settings::describe_changes;
 use super::input::describe_call;
-use super::reply::{error_text, has_or_already_has};
+use super::reply::{describe_ack, error_text};
 
 /// The number of characters shown of a printed text.
 const MAX_PRINTED_CHARS: usize = 60;
@@ -179,7 +179,7 @@ pub(crate) fn ended(out: CaptionBuilder, outcome: &CallOutcome) -> CaptionBuilde
                 Some(ack) => out
                     .text(" gets the ack: ")
                     .code(&ack.stream)
-                    .text(&format!(" {} the message at sequence {}", has_or_already_has(&ack), ack.seq)),
+                    .text(&describe_ack(&ack, "the message")),
                 _ => out.text(" gets a reply"),
             }
         }

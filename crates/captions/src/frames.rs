@@ -14,7 +14,7 @@ use windtunnel_model::caption_builder::{CaptionBuilder, inbox_owner};
 use windtunnel_model::traffic_class::is_api;
 
 use super::bucket;
-use super::reply::{Reply, error_text, has_or_already_has, kind_of_reply};
+use super::reply::{Reply, describe_ack, error_text, kind_of_reply};
 
 /// The words before and after a message that goes over a kind of link.
 #[derive(Clone, Copy)]
@@ -91,9 +91,10 @@ impl Receiver<'_> {
     pub(crate) fn server_op(self, out: CaptionBuilder, op: &ServerOp) -> CaptionBuilder {
         match op {
             ServerOp::Msg { message, .. } => match kind_of_reply(message) {
-                Reply::Stored(ack) => self.say(out, " sends {} the ack: ").code(&ack.stream).text(
-                    &format!(" {} the message at sequence {}", has_or_already_has(&ack), ack.seq),
-                ),
+                Reply::Stored(ack) => self
+                    .say(out, " sends {} the ack: ")
+                    .code(&ack.stream)
+                    .text(&describe_ack(&ack, "the message")),
                 Reply::Refused => error_text(
                     self.say(out, " tells {} that the stream rejected the message"),
                     message,

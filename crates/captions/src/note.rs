@@ -105,11 +105,9 @@ pub(crate) fn server(step: HopEvents<'_>, event: &Event, note: &server::Note) ->
             let out = out.text(&format!(" at sequence {seq} of ")).stream(cluster, stream);
             bucket::stored(out, *seq, &publication.message)
         }
-        Note::Duplicate { stream, seq } => {
-            in_stream(" recognises the message ID: ", stream).class(Class::Ack).text(&format!(
-                " already has the message at sequence {seq}, so it is not stored again"
-            ))
-        }
+        Note::Duplicate { stream, seq } => in_stream(" recognises the message ID: ", stream)
+            .class(Class::Ack)
+            .text(&format!(" has already seen it at sequence {seq}, so nothing new is stored")),
         Note::MessagesDropped { stream, seq, count: n, replicated } => {
             let out = server().fault().text(&format!(
                 " cannot read sequence {seq} on its disk. It drops that message and all later ones of "

@@ -50,19 +50,20 @@ pub(crate) fn error_text(out: CaptionBuilder, message: &Message) -> CaptionBuild
     }
 }
 
-/// Returns "has", or "already has" for a message that was not stored again.
-pub(crate) const fn has_or_already_has(ack: &PubAck) -> &'static str {
-    if ack.duplicate { "already has" } else { "has" }
+/// Returns what an ack says, to follow the name of its stream. `message` is the word for the publish.
+pub(crate) fn describe_ack(ack: &PubAck, message: &str) -> String {
+    if ack.duplicate {
+        return format!(" has already seen the message ID at sequence {}", ack.seq);
+    }
+    format!(" has {message} at sequence {}", ack.seq)
 }
 
 /// Adds the description of a reply, to follow the name of the client that receives it.
 pub(crate) fn reply(out: CaptionBuilder, message: &Message) -> CaptionBuilder {
     match kind_of_reply(message) {
-        Reply::Stored(ack) => out.text(" gets the ack: ").code(&ack.stream).text(&format!(
-            " {} it at sequence {}",
-            has_or_already_has(&ack),
-            ack.seq
-        )),
+        Reply::Stored(ack) => {
+            out.text(" gets the ack: ").code(&ack.stream).text(&describe_ack(&ack, "it"))
+        }
         Reply::Refused => {
             error_text(out.text(" gets an error: the stream rejected its message"), message)
         }

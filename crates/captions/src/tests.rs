@@ -72,7 +72,12 @@ fn the_caption_of_a_reply_depends_on_its_content() {
     let world = World::new(two_regions()).unwrap();
     let cases = [
         (answer(ACK), "has the message at", "ORDERS has it at sequence 3", "the ack"),
-        (answer(AGAIN), "already has the message at", "ORDERS already has it at", "the ack"),
+        (
+            answer(AGAIN),
+            "already seen the message ID at",
+            "ORDERS has already seen the message ID at",
+            "the ack",
+        ),
         (answer(REJECTED), "rejected the message: wrong last", "gets an error: ", "the error"),
         (answer(INFO), " answers ", "gets a reply", "the reply"),
         (answer(NOT_FOUND), "an error: stream not found", "an error from the", "the error"),
@@ -101,7 +106,7 @@ fn the_caption_of_a_call_matches_its_outcome() {
         said(&CallOutcome::Acked { acks: acks.iter().map(|ack| answer(ack)).collect(), retries: 0 })
     };
     assert!(acked(&[ACK]).contains("gets the ack: ORDERS has"));
-    assert!(acked(&[AGAIN]).contains("ORDERS already has"));
+    assert!(acked(&[AGAIN]).contains("ORDERS has already seen the message ID"));
     assert!(acked(&[ACK, REJECTED, ACK]).contains("rejected its message: wrong last sequence"));
     let replies = |texts: &[&'static str]| {
         said(&CallOutcome::Replies(texts.iter().map(|text| answer(text)).collect()))

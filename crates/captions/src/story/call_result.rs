@@ -224,8 +224,7 @@ fn acked<'a>(
     if ack.duplicate {
         return tell!(
             Topic::KnownIdAcked,
-            "{me} gets an ack marked as a duplicate: {} is not stored again",
-            what
+            "{me} gets an ack marked as a duplicate: nothing new is stored"
         );
     }
     if !op.own

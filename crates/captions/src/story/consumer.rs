@@ -120,9 +120,23 @@ fn created<'a>(
     let store = cx.view(stream)?.best()?.stream.store();
     let state = view.best()?.consumer;
     // A push consumer may have delivered its first messages in this step.
-    if store.is_empty() || view.leader() != Some(cx.event.place) || state.delivered().dseq > 0 {
+    let is_at_start = view.leader() == Some(cx.event.place) && state.delivered().dseq == 0;
+    if is_at_start && state.start() > store.last_seq().saturating_add(1) {
+        return tell!(
+            Topic::NewConsumer,
+            "{} has a new consumer: {}. It skips every message before sequence {}, including new ones",
+            of,
+            name,
+            Word::Number(state.start())
+        );
+    }
+    if store.is_empty() || !is_at_start {
         return tell!(Topic::NewConsumer, "{} has a new consumer: {}", of, name);
     }
+    let is_all_filtered_out = || {
+        let mut filters = state.config().filters().peekable();
+        filters.peek().is_some() && filters.all(|filter| store.pending(filter, 0) == 0)
+    };
     match state.next_delivery(store) {
         Some(seq) => tell!(
             Topic::NewConsumer,
@@ -130,6 +144,12 @@ fn created<'a>(
             of,
             name,
             Word::Item(cx.subject(stream, seq), seq)
+        ),
+        None if is_all_filtered_out() => tell!(
+            Topic::NewConsumer,
+            "{} has a new consumer: {}. No stored message matches its filter",
+            of,
+            name
         ),
         None => tell!(
             Topic::NewConsumer,

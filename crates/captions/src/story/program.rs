@@ -158,7 +158,7 @@ fn receives<'a>(cx: &Context<'a>, sent: EventId, message: &'a Message) -> Option
     match kind_of_reply(message) {
         Reply::Stored(ack) if ack.duplicate => tell!(
             Topic::ProgramKnownId,
-            "{me} gets an ack marked as a duplicate: the message is not stored again"
+            "{me} gets an ack marked as a duplicate: nothing new is stored"
         ),
         Reply::Stored(ack) => match request.and_then(KeyChange::from_message) {
             Some(change) => change.succeeded(),

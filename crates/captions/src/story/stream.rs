@@ -5,6 +5,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::client::{Call, Dialect};
 use windtunnel_engine::jetstream::raft;
+use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::kernel::{EventKind, ProcId, Time};
 use windtunnel_engine::server::{META, Note};
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
@@ -104,6 +105,13 @@ pub(super) fn describe_note<'a>(cx: &Context<'a>, note: &'a Note) -> Option<Temp
         Note::Stored { stream, seq, .. } if is_only_copy(cx, stream) => {
             stored_story(cx, stream, *seq)
         }
+        Note::Duplicate { stream, seq } if let Some(id) = reused_id(cx, stream, *seq) => tell!(
+            Topic::KnownId,
+            "{} discards a different message, because message {} has already used its ID {}",
+            cx.stream(stream),
+            Word::Number(*seq),
+            Word::Code(id)
+        ),
         Note::Duplicate { stream, seq } => tell!(
             Topic::KnownId,
             "{} recognises the ID from message {} and discards the duplicate",
@@ -307,4 +315,13 @@ fn is_at_leader(cx: &Context<'_>, stream: &str) -> bool {
 fn is_only_copy(cx: &Context<'_>, stream: &str) -> bool {
     let view = cx.view(stream);
     view.and_then(|view| view.config()).is_some_and(|config| config.num_replicas <= 1)
+}
+
+/// Returns the ID of the publish that has just arrived, if the stream's message `seq` has other content.
+fn reused_id<'a>(cx: &Context<'a>, stream: &str, seq: u64) -> Option<&'a str> {
+    let publish = cx.arrived()?;
+    if !cx.world().has_other_content(&cx.view(stream)?.key(), seq, publish) {
+        return None;
+    }
+    publish.header(MSG_ID)
 }
