@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_diagnosis::cause::message::Marker;
 use windtunnel_engine::kernel::ProcId;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::results::{Count, RemovalCause};
@@ -98,6 +99,10 @@ pub struct CellFacts {
     pub subject: Option<Arc<str>>,
     /// The beginning of the value, if the message puts a key.
     pub value: Option<String>,
+    /// The reason for the message, if it is a marker.
+    pub marker: Option<Marker>,
+    /// True if the replica differs from its leader under the cell's sequence.
+    pub differs_from_leader: bool,
     /// The age or TTL at which the message expires.
     pub lifetime: Option<Limit>,
     /// The recorded reason for the removal of the message.

@@ -117,7 +117,7 @@ impl Sign {
             Self::Cut => ("cut link", ""),
             Self::Feed => ("mirror or source", "copies messages to another stream"),
             Self::Damaged => ("damaged", "a server cannot read this message from its disk"),
-            Self::Retained => ("kept", "already removed from its origin"),
+            Self::Retained => ("kept", "no longer in its origin"),
             Self::Appended => ("in a log", "not in the stream yet"),
             Self::Missing => ("missing", "another server has this message"),
             Self::Unflushed => (state::UNFLUSHED, "stored since the last flush to disk"),

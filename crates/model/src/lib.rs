@@ -77,7 +77,7 @@ pub use legend::{Legend, Sign};
 pub use link::BAND_CLEARANCE;
 pub use link::{LinkLine, LinkLineKind, LinkState};
 pub use link_sliders::{LinkProperty, LinkSliders, SLIDERS_SIZE};
-pub use motion::{Motion, Packet, Pulse};
+pub use motion::{Motion, Packet, PacketMeaning, Pulse};
 pub use palette::Tone;
 pub use path::Path;
 pub use playback::{BranchInfo, Busy, Pace, PlaybackView, TimelineEvent, TimelineLabel};

@@ -29,6 +29,8 @@ pub struct Packet {
     pub class: Class,
     /// True if it is delivered like a message, but answers a request: a direct get, or a pull that has ended.
     pub is_reply: bool,
+    /// What it says, if the frames of its class can say different things.
+    pub meaning: Option<PacketMeaning>,
     /// The colour of its message, or else of its class.
     pub tone: Tone,
     /// Its centre, in stage coordinates.
@@ -53,6 +55,33 @@ pub struct Packet {
     pub to: ProcId,
     /// True if it is selected or under the pointer.
     pub highlighted: bool,
+}
+
+/// What an ack, a rejection or a Raft message says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PacketMeaning {
+    /// A stream has accepted a publish.
+    Accepted,
+    /// A stream has recognised a publish by its ID.
+    Duplicate,
+    /// A stream has rejected a publish.
+    Rejected,
+    /// An app acknowledges a delivery.
+    Ack,
+    /// An app asks for a redelivery.
+    Nak,
+    /// An app wants no further delivery of a message.
+    Term,
+    /// An app is still working on a message.
+    InProgress,
+    /// A candidate asks for a vote.
+    VoteRequest,
+    /// A server votes for a candidate.
+    VoteGranted,
+    /// A server does not vote for a candidate.
+    VoteDenied,
+    /// A server has refused a leader's entries or heartbeat.
+    AppendRefused,
 }
 
 impl Packet {

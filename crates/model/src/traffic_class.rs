@@ -118,25 +118,21 @@ impl Class {
         }
     }
 
-    /// Returns what one of its frames does, in a sentence.
+    /// Returns a sentence that is true of each of its frames.
     pub const fn sentence(self) -> &'static str {
         match self {
             Self::Publish => "A published message is on its way.",
             Self::Deliver => "A message is on its way to an app.",
-            Self::Rejection => "It says that a message was not stored, or not processed.",
-            Self::Ack => {
-                "It says that a message is stored or processed, or that work on it goes on."
-            }
+            Self::Rejection => "It is a negative answer to a message.",
+            Self::Ack => "It is a positive answer to a message.",
             Self::Mirror => "A message is on its way to a stream that copies it.",
-            Self::Control => "An app or a server asks for something.",
+            Self::Control => "It is a request to the servers.",
             Self::ControlReply => "It answers a request.",
-            Self::Replicate => {
-                "The leader, or the winner of an election, adds to a follower's log."
-            }
+            Self::Replicate => "It adds to a follower's log.",
             Self::ReplicateAck => "A follower confirms that its log is up to date so far.",
-            Self::Vote => "A candidate asks for a vote, or gets the answer. It needs a majority.",
+            Self::Vote => "It is part of an election.",
             Self::Heartbeat => "It shows that its sender is alive.",
-            Self::Protocol => "It sets up a connection or a subscription.",
+            Self::Protocol => "It manages connections and subscriptions.",
         }
     }
 

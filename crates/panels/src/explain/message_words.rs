@@ -78,9 +78,11 @@ pub(super) fn describe_cell(
     }
     sentences.extend(unreadable_on.map(|it| format!("{it} cannot read it from its disk.")));
     sentences.extend(cell.harm.map(|harm| meaning(harm).to_owned()));
-    if cell.differs {
+    if cell.facts.differs_from_leader {
+        sentences.push("This replica and its leader differ under this sequence.".to_owned());
+    } else if cell.differs {
         sentences.push(
-            "Another replica or stream does not have this message under this sequence.".to_owned(),
+            "The promoted mirror and its former origin differ under this sequence.".to_owned(),
         );
     }
     if is_unreachable {
@@ -123,9 +125,10 @@ fn contents(cell: &Cell) -> Option<String> {
             let value = if value.is_empty() { String::new() } else { format!(": {value}") };
             format!("It is {which} of the key `{key}`{value}.")
         }
-        (Some(SubjectKind::Key { key, .. }), None) => {
-            format!("It is a marker: the key `{key}` was deleted or purged, or has expired.")
-        }
+        (Some(SubjectKind::Key { key, .. }), None) => match cell.facts.marker {
+            Some(marker) => format!("It marks the key `{key}` as {}.", marker.state()),
+            None => format!("It is a marker for the key `{key}`."),
+        },
         (Some(SubjectKind::Meta { object, .. }), _) => format!("It is the metadata for {object}."),
         (Some(SubjectKind::Chunk { .. }), _) => "It is a chunk of an upload.".to_owned(),
         (None, _) if is_marker => format!("It marks a removal on the subject `{subject}`."),
@@ -150,7 +153,7 @@ fn state(kind: CellKind, extent: Extent) -> String {
     let state = match kind {
         CellKind::Live | CellKind::Current | CellKind::Old | CellKind::Tombstone => "stored",
         CellKind::Unflushed => UNFLUSHED,
-        CellKind::Retained => "kept here, but already removed from its origin",
+        CellKind::Retained => "kept here, but no longer in its origin",
         CellKind::Gap => "not stored here",
         CellKind::Appended => "in a log, but not stored here yet",
         CellKind::Expected => "in the origin, but not copied yet",

@@ -6,8 +6,8 @@ use windtunnel_engine::kernel::{ProcId, Time};
 use windtunnel_engine::nats::api::Retention;
 use windtunnel_engine::world::{Holder, MessageStatus};
 use windtunnel_model::{
-    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, Packet, ServerHex,
-    Sign, Stage, StreamRole, StreamRow,
+    AppPill, ConsumerMark, Explanation, IdMark, IdState, LaneMark, LinkLineKind, Packet,
+    PacketMeaning, ServerHex, Sign, Stage, StreamRole, StreamRow,
 };
 use windtunnel_query::Entity;
 use windtunnel_text::{capitalized, times};
@@ -16,7 +16,7 @@ use super::message_words::{self, describe_bar, describe_cell, meaning, messages}
 use super::spots::{Part, Spot};
 use crate::status::describe_id;
 
-const NO_ID: &str = "It has no message ID, so the stream would store a retry of it again.";
+const NO_ID: &str = "It has no message ID, so the stream cannot recognise a retry as a duplicate.";
 
 #[derive(Clone, Copy)]
 pub(super) struct Explainer<'a> {
@@ -77,10 +77,10 @@ impl Explainer<'_> {
                 (badge.text.clone(), vec![format!("For each message that it counts: {meaning}")])
             }
             Part::Packet(packet) => {
-                let text = if packet.held {
-                    "A blocked link holds it back."
-                } else {
-                    packet.described_as().sentence()
+                let text = match packet.meaning {
+                    _ if packet.held => "A blocked link holds it back.",
+                    Some(meaning) => describe_meaning(meaning),
+                    None => packet.described_as().sentence(),
                 };
                 (capitalized(&packet_name(self.stage, packet)), vec![text.to_owned()])
             }
@@ -165,6 +165,24 @@ pub(super) fn packet_name(stage: &Stage, packet: &Packet) -> String {
         name.extend(end.map(|end| format!(" {preposition} {end}")));
     }
     name
+}
+
+const fn describe_meaning(meaning: PacketMeaning) -> &'static str {
+    match meaning {
+        PacketMeaning::Accepted => "The stream confirms that it has accepted the message.",
+        PacketMeaning::Duplicate => {
+            "The stream says that it already knows the message ID, and has stored nothing new."
+        }
+        PacketMeaning::Rejected => "The stream says that it has rejected the message.",
+        PacketMeaning::Ack => "The app says that it is done with the message.",
+        PacketMeaning::Nak => "It is a nak: the app asks for the message to be redelivered.",
+        PacketMeaning::Term => "It is a term: the app wants no further delivery of the message.",
+        PacketMeaning::InProgress => "The app says that it is still working on the message.",
+        PacketMeaning::VoteRequest => "A candidate asks for a vote. It needs a majority.",
+        PacketMeaning::VoteGranted => "The sender votes for the candidate.",
+        PacketMeaning::VoteDenied => "The sender does not vote for the candidate.",
+        PacketMeaning::AppendRefused => "The sender rejects what a leader has sent to it.",
+    }
 }
 
 fn stream(row: &StreamRow) -> Vec<String> {

@@ -88,7 +88,7 @@ pub fn describe(client: &Client) -> Option<String> {
         Activity::Publishing { .. } => "waiting for its ack".to_owned(),
         Activity::Working { task, in_hand, .. } => match in_hand {
             0 | 1 => format!("working on {}", describe_task(&task)),
-            n => format!("working on {}, has {n}", describe_task(&task)),
+            n => format!("working on {}, with {} more waiting", describe_task(&task), n - 1),
         },
         // The app counts only the messages that it has published by itself.
         Activity::Done if has_published_by_hand(client) => "done".to_owned(),

@@ -23,6 +23,7 @@ pub(super) fn mark(cx: StageContext<'_>, owner: &StreamView<'_>, stream_row: &mu
         let rows = stream_row.replicas.iter_mut().filter(|row| row.server == server);
         for cell in rows.flat_map(|row| &mut row.cells).filter(|cell| seqs.contains(&cell.seq)) {
             cell.differs = true;
+            cell.facts.differs_from_leader = true;
             // The stream has another message under this sequence, or none.
             cell.is_lit = false;
             cell.selected = false;

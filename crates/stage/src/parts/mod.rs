@@ -44,6 +44,7 @@ mod links;
 mod message_ids;
 pub mod motion;
 mod object_rows;
+mod packet_meaning;
 mod packet_path;
 mod pictures;
 mod pieces;

@@ -17,6 +17,7 @@ use windtunnel_model::{Chip, Packet, Path, Pill, Point, Pulse, Rect, Stage, Tone
 use windtunnel_query::names::{Names, SentFrame};
 use windtunnel_text::short;
 
+use super::packet_meaning::packet_meaning;
 use super::packet_path::{self, PacketPath};
 use super::{chips, elections, plain_traffic};
 use crate::layout::labels::LabelPlacer;
@@ -195,6 +196,7 @@ pub fn packets(
         });
         packets.push(Packet {
             is_reply: plain_traffic::is_delivered_reply(&sent, flight.class),
+            meaning: packet_meaning(frame, flight.class),
             sent: flight.sent,
             class: flight.class,
             tone,

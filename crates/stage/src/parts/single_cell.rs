@@ -1,6 +1,7 @@
 //! The cell of one sequence: its kind, its colour, and its signs. Its place and its words are decided
 //! elsewhere.
 
+use windtunnel_diagnosis::cause::message::Marker;
 use windtunnel_engine::nats::api::Limit;
 use windtunnel_engine::world::bucket::SubjectKind;
 use windtunnel_engine::world::{Replica, StreamView};
@@ -79,6 +80,7 @@ pub(super) fn cell(
 /// Adds a stored message to the facts of its cell.
 pub(super) fn add_message(message: &StoredMessage, cell: &mut Cell) {
     cell.facts.subject = Some(message.subject.clone());
+    cell.facts.marker = Marker::from_message(message);
     let is_key = matches!(SubjectKind::parse(&message.subject), Some(SubjectKind::Key { .. }));
     if is_key && !is_tombstone(message) {
         cell.facts.value = Some(escaped(&message.payload, MAX_VALUE_CHARS));
