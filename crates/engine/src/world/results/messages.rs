@@ -216,6 +216,8 @@ pub struct TrackedMessage {
     pub client: Option<Arc<str>>,
     /// The subject to which it was published.
     pub subject: Subject,
+    /// The stream that its first publish was meant for: the one that took its subject then, or had taken it.
+    pub target: Option<StreamKey>,
     /// The first bytes of its payload.
     pub excerpt: Box<[u8]>,
     /// The last sequence that it expected on its subject: the revision of an update, or 0 for a create.

@@ -136,15 +136,15 @@ impl Publishes {
         message: &Message,
     ) -> Option<MessageId> {
         let key = (client, content_digest(message, digest(&[&message.payload])));
-        let stream = self.subjects.meant_stream(world.jetstream_of(client), &message.subject);
-        let stream = stream.filter(|it| self.subjects.has(it));
-        let known = self.ids.find(messages, failovers, stream.as_ref(), message);
+        let target = self.subjects.meant_stream(world.jetstream_of(client), &message.subject);
+        let existing = target.as_ref().filter(|it| self.subjects.has(it));
+        let known = self.ids.find(messages, failovers, existing, message);
         if self.failed.get(&key).is_some() || known.is_some() {
             return None;
         }
         let new =
             TrackedMessage::new(Some(world.name(client).into()), message, HistoryPoint::now(world));
-        let id = messages.add(TrackedMessage { tries: 0, asks_for_ack: true, ..new });
+        let id = messages.add(TrackedMessage { target, tries: 0, asks_for_ack: true, ..new });
         self.failed.insert(key, id);
         Some(id)
     }
@@ -255,7 +255,8 @@ impl Publishes {
             None => {
                 let name = Some(Arc::clone(&attempt.client_name));
                 let new = TrackedMessage::new(name, message, attempt.sent);
-                let id = messages.add(TrackedMessage { asks_for_ack: attempt.is_awaited, ..new });
+                let (target, asks_for_ack) = (attempt.stream.clone(), attempt.is_awaited);
+                let id = messages.add(TrackedMessage { target, asks_for_ack, ..new });
                 // The timeout of a built-in client is known, and it does not retry before that.
                 if !MessageIds::has_id(message)
                     && world.client(attempt.client).is_none()

@@ -11,15 +11,18 @@ use super::messages;
 use super::reading::{RowSubject, total};
 use crate::what_if::settled::SettledRun;
 
-/// Returns the caption that tells of a kind of harm.
-pub(super) fn harm(run: &SettledRun, kind: Count) -> Option<String> {
-    let harms: Vec<&Harm> = run.world.harms().filter(|harm| harm.kind.count == kind).collect();
+/// Returns the caption that tells of a kind of harm in the subject of a row.
+pub(super) fn harm(run: &SettledRun, kind: Count, subject: &RowSubject) -> Option<String> {
+    let is_meant = |harm: &&Harm| harm.kind.count == kind && subject.covers(&harm.kind.stream);
+    let harms: Vec<&Harm> = run.world.harms().filter(is_meant).collect();
     Some(Story::for_harm(&run.world, &harms)?.caption.text())
 }
 
 /// Explains messages that are stored twice, if each was published again for lack of an ack.
-pub(super) fn retry(run: &SettledRun, _: &RowSubject) -> Option<String> {
-    let mut messages = run.results.entries(Count::StoredTwice).map(|entry| entry.message);
+pub(super) fn retry(run: &SettledRun, subject: &RowSubject) -> Option<String> {
+    let messages = run.results.entries(Count::StoredTwice).map(|entry| entry.message);
+    let mut messages =
+        messages.filter(|it| it.placements.iter().any(|place| subject.covers(&place.stream)));
     if !messages.all(|it| it.tries > 1 && !it.earlier_outcomes.is_empty()) {
         return None;
     }
@@ -29,9 +32,12 @@ pub(super) fn retry(run: &SettledRun, _: &RowSubject) -> Option<String> {
     )
 }
 
-/// Quotes the error of the last rejected publish.
-pub(super) fn rejection(run: &SettledRun, _: &RowSubject) -> Option<String> {
-    let entry = run.results.entries(Count::Rejected).next()?;
+/// Quotes the error of the last rejected publish that was meant for the subject of a row.
+pub(super) fn rejection(run: &SettledRun, subject: &RowSubject) -> Option<String> {
+    let entry = run.results.entries(Count::Rejected).find(|entry| match subject {
+        RowSubject::Stream(_) => entry.message.target.as_ref().is_some_and(|it| subject.covers(it)),
+        _ => true,
+    })?;
     let PublishOutcome::Rejected(error) = &entry.message.outcome else { return None };
     Some(format!("The sender gets the error “{error}”."))
 }

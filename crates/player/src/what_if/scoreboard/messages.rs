@@ -1,14 +1,10 @@
 //! The rows that count messages by stream. If rows have the label of a count in *Results*, they add up to
 //! that count, except that a message counts once for each stream in which it was harmed, as in the badges.
 
-use std::collections::BTreeMap;
-
-use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
 use windtunnel_engine::world::results::{
     Count, HistoryPoint, PublishOutcome, RemovalCause, StreamAddress, TrackedMessage,
 };
-use windtunnel_engine::world::{StreamView, World};
 
 use super::locks;
 use super::reading::{Readings, RowSubject, RowValue, sums, total};
@@ -27,16 +23,9 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
             harmed.map(|(stream, _)| (stream.address(), run.world.harm_total(count, stream))),
         );
     } else if !Count::FAILOVER.contains(&count) {
-        let mut targets = BTreeMap::new();
         for message in run.results.entries(count).map(|entry| entry.message) {
-            let stream = match message.originals().next() {
-                Some(place) => Some(place.stream.address()),
-                None => targets
-                    .entry((&message.client, &message.subject))
-                    .or_insert_with(|| target(&run.world, message))
-                    .clone(),
-            };
-            parts.extend(stream.map(|stream| (stream, 1)));
+            let stored_in = message.originals().next().map(|place| &place.stream);
+            parts.extend(stored_in.or(message.target.as_ref()).map(|it| (it.address(), 1)));
         }
     }
     let known: u64 = parts.iter().map(|(_, number)| number).sum();
@@ -72,28 +61,6 @@ pub(super) fn unanswered(run: &SettledRun) -> Readings {
         }
     }
     readings
-}
-
-/// Returns the stream that an unstored message was meant for, judging by its subject. Returns `None` if no
-/// stream matches, or a failover has made the answer ambiguous.
-fn target(world: &World, message: &TrackedMessage) -> Option<StreamAddress> {
-    let jetstream = world.jetstream_of(world.process(message.client.as_ref()?)?);
-    let streams = world.streams();
-    let has_stored_subject = |stream: &&StreamView<'_>| {
-        let store = stream.best().map(|best| best.stream.store());
-        stream.origins().next().is_none()
-            && store.is_some_and(|it| it.count_of(&message.subject) > 0)
-    };
-    // After a failover, today's subjects do not say which stream was meant at the time.
-    if streams.iter().filter(has_stored_subject).count() > 1 {
-        return None;
-    }
-    let with_subject = streams.iter().filter(|stream| {
-        let mut subjects = stream.config().into_iter().flat_map(|config| &config.subjects);
-        subjects.any(|filter| matches(filter, &message.subject))
-    });
-    // A subject can also reach a stream in another domain.
-    with_subject.min_by_key(|stream| stream.jetstream != jetstream).map(|stream| stream.address())
 }
 
 /// Leaves out the buckets that serve as locks. An elector writes on each turn, and the write is rejected

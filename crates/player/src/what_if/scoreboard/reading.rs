@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Span, Time};
-use windtunnel_engine::world::results::{ConsumerKey, StreamAddress};
+use windtunnel_engine::world::results::{ConsumerKey, StreamAddress, StreamKey};
 use windtunnel_engine::world::{ConsumerView, World};
 use windtunnel_query::Entity;
 use windtunnel_query::format::spoken;
@@ -68,6 +68,14 @@ impl RowSubject {
 
     pub(super) fn for_consumer(key: &ConsumerKey) -> Self {
         Self::Consumer { stream: key.stream.address(), name: Arc::clone(&key.name) }
+    }
+
+    /// Returns whether a value of this subject can include what has happened in a stream.
+    pub(super) fn covers(&self, stream: &StreamKey) -> bool {
+        match self {
+            Self::Stream(address) | Self::Consumer { stream: address, .. } => stream.is_at(address),
+            Self::App(_) | Self::Read { .. } | Self::Run => true,
+        }
     }
 
     /// Returns the thing on the stage, if a world has it.

@@ -120,7 +120,7 @@ const fn time(label: &'static str, read: Read, rank: Rank, words: TimeWording) -
 macro_rules! results {
     (damage, $count:ident) => {
         damage(Count::$count.label(), |run| messages::by_stream(run, Count::$count))
-            .because(|run, _| causes::harm(run, Count::$count))
+            .because(|run, subject| causes::harm(run, Count::$count, subject))
     };
     ($row:ident, $count:ident) => {
         $row(Count::$count.label(), |run| messages::by_stream(run, Count::$count))

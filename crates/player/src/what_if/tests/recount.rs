@@ -22,9 +22,10 @@ use crate::what_if::source::RunSource;
 /// The folder to which the questions and answers of each talk are written.
 const ANSWERS: &str = "target/what-if-answers";
 /// The words of each kind of loss, with its count.
-const LOSSES: [(&str, Count); 9] = [
+const LOSSES: [(&str, Count); 10] = [
     (" lost,", Count::Lost),
     ("only in a copy", Count::LostButCopied),
+    ("confirmed but not stored", Count::DroppedAsDuplicate),
     ("removed before being read", Count::RemovedUnread),
     ("removed before being processed", Count::Undone),
     ("missing from a copy", Count::Missed),
