@@ -95,18 +95,18 @@ fn a_block_has_the_same_inputs_at_any_frame_length_and_pace_and_with_reduced_mot
         (highlights(4.0), false, 16.7),
         (highlights(1.0), true, 50.0),
     ];
-    let cases: [(fn() -> Player, &str); 3] = [
-        (|| open_playground("replicas"), LOST_ORDERS),
-        (|| open_playground("empty"), MIXED_BLOCK),
-        (|| open_world("one-order"), MIXED_BLOCK),
+    let cases = [
+        (open_playground as fn(&str) -> Player, "replicas", LOST_ORDERS),
+        (open_playground, "empty", MIXED_BLOCK),
+        (open_world, "one-order", MIXED_BLOCK),
     ];
-    for (case, (open, block)) in cases.into_iter().enumerate() {
-        let expected = inputs_of_block(open(), block, clock(1.0), false, 16.7);
-        assert!(expected.len() >= 9, "case {case}: {expected:#?}");
+    for (open, name, block) in cases {
+        let expected = inputs_of_block(open(name), block, clock(1.0), false, 16.7);
+        assert!(expected.len() >= 9, "{name}: {expected:#?}");
         for (pace, is_reduced, frame_ms) in variants {
-            let inputs = inputs_of_block(open(), block, pace, is_reduced, frame_ms);
+            let inputs = inputs_of_block(open(name), block, pace, is_reduced, frame_ms);
             let difference = inputs.iter().zip(&expected).find(|(one, other)| one != other);
-            let variant = format!("case {case}, {pace:?}, reduced: {is_reduced}, {frame_ms} ms");
+            let variant = format!("{name}, {pace:?}, reduced: {is_reduced}, {frame_ms} ms");
             assert_eq!((inputs.len(), difference), (expected.len(), None), "{variant}");
         }
     }
