@@ -31,8 +31,8 @@ pub(super) fn plate_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<
     reused_labels(sequences, rect).or_else(|| dropped_labels(sequences, rect))
 }
 
-/// Returns the words for the messages that the stream has dropped for their IDs; none if there are none. For a
-/// single one, the second line has the ID and the message that had that ID first.
+/// Returns the words for the messages that the stream has dropped for their IDs; none if there are none. For
+/// a single one, the second line has the ID and the message that had that ID first.
 fn dropped_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
     let style = TextStyle::Strong;
     let (world, stream) = (sequences.cx.world(), sequences.owner.key());

@@ -148,8 +148,8 @@ impl Placements {
         latest.is_some_and(|(id, _)| id != placement.id)
     }
 
-    /// Returns whether a sequence was given out before at a stream's address: the stream has gone back, or has
-    /// replaced one that had reached the sequence.
+    /// Returns whether a sequence was given out before at a stream's address: the stream has gone back, or
+    /// has replaced one that had reached the sequence.
     pub(super) fn is_reused(&self, stream: &StreamKey, seq: u64) -> bool {
         let has_reached = |stored: &CowMap<StoredId, MessageId>| {
             stored.last().is_some_and(|(id, _)| id.seq >= seq)

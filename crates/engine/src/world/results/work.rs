@@ -59,6 +59,15 @@ pub(super) struct Skip {
 }
 
 impl Finish {
+    /// Returns whether a later finish does the same work for the same consumer, or for its successor.
+    fn is_done_again_by(&self, later: &Self) -> bool {
+        let have_both_crashed = self.ack == AckState::Crashed && later.ack == AckState::Crashed;
+        self.consumer.shares_address(&later.consumer)
+            && self.replayed_by == later.replayed_by
+            && !self.repeats(later)
+            && !have_both_crashed
+    }
+
     /// Returns why the work of `first` was done again in this finish.
     pub(super) fn cause_after(&self, first: &Self) -> HarmCause {
         if self.seq != first.seq {
@@ -103,16 +112,25 @@ impl TrackedMessage {
     /// Returns the first finish that was repeated for the same consumer or its successor, and the finish that
     /// repeats it. Crashes alone do not count: a task on which every worker crashes is not done at all.
     pub(super) fn second_finish(&self) -> Option<(&Finish, &Finish)> {
-        first_repeated(self.finishes.iter(), |a, b| {
-            let have_both_crashed = a.ack == AckState::Crashed && b.ack == AckState::Crashed;
-            a.consumer.shares_address(&b.consumer)
-                && a.replayed_by == b.replayed_by
-                && !a.repeats(b)
-                && !have_both_crashed
-        })
+        first_repeated(self.finishes.iter(), Finish::is_done_again_by)
     }
 
-    /// Returns how often the clients of a consumer and its predecessors have finished it; 0 if they have only crashed.
+    /// Returns [`Self::second_finish`] for each stream whose consumers have one, oldest first.
+    pub(super) fn second_finish_by_stream(&self) -> Vec<(&Finish, &Finish)> {
+        let mut pairs: Vec<(&Finish, &Finish)> = Vec::new();
+        for (index, second) in self.finishes.iter().enumerate() {
+            if let Some(first) =
+                self.finishes[..index].iter().find(|it| it.is_done_again_by(second))
+                && pairs.iter().all(|(it, _)| it.consumer.stream != first.consumer.stream)
+            {
+                pairs.push((first, second));
+            }
+        }
+        pairs
+    }
+
+    /// Returns how often the clients of a consumer and its predecessors have finished it; 0 if they have only
+    /// crashed.
     pub fn times_done(&self, consumer: &ConsumerKey) -> usize {
         let is_wanted =
             |it: &&Finish| it.replayed_by.is_none() && it.consumer.shares_address(consumer);

@@ -20,6 +20,8 @@ const SMALL: BadgeSize = BadgeSize { style: TextStyle::Strong, height: 16.0, pad
 const BADGE_GAP: f64 = 6.0;
 /// The distance between the places that are tried for the badges.
 const SEARCH_STEP: f64 = 6.0;
+/// The height above a stream's frame that its title takes.
+const TITLE_HEIGHT: f64 = 22.0;
 /// The width at the end of a row of tokens in which messages and their acks travel.
 const ROOM_FOR_INLET: f64 = 84.0;
 
@@ -119,12 +121,22 @@ struct Badges<'a, 'b> {
 }
 
 impl Badges<'_, '_> {
-    /// Returns a place on the upper edge of a stream's frame.
-    fn at_stream(&self, stream: &StreamView<'_>, text: &str) -> Option<Pill> {
+    /// Returns a place on the upper edge of a stream's frame. If the title leaves no room there, returns one
+    /// just above the title, with the name: another stream may be as near.
+    fn at_stream(&self, stream: &StreamView<'_>, share: &Share) -> Option<Pill> {
         let (_, place) = self.cx.stream_row(stream.cluster, stream.name)?;
-        [LARGE, SMALL].into_iter().find_map(|size| {
-            size.in_line(text, place.rect, place.rect.y - 1.0 - size.height / 2.0, self.placer)
-        })
+        let lines = [(share.tally.own_text(), 1.0), (share.named_text(), TITLE_HEIGHT)];
+        for (text, above) in lines {
+            for size in [LARGE, SMALL] {
+                let y = place.rect.y - above - size.height / 2.0;
+                if let Some(pill) = size.in_line(&text, place.rect, y, self.placer)
+                    && self.panel.rect.contains(&pill.rect)
+                {
+                    return Some(pill);
+                }
+            }
+        }
+        None
     }
 
     /// Returns the nearest place after the count of the hidden streams.
@@ -134,7 +146,7 @@ impl Badges<'_, '_> {
         SMALL.places_in_line(text, area, line.centre().y, self.placer).last()
     }
 
-    /// Returns the rightmost place in the region's first line, or else a smaller one in the highest free line.
+    /// Returns the rightmost place in the region's first line, or else a small one in the highest free line.
     fn in_region(&self, text: &str) -> Pill {
         let Self { panel, placer, .. } = self;
         let first_line = panel.fold.rect.centre().y;
@@ -212,9 +224,7 @@ pub(in crate::parts) fn add_badges(
             let share = Share::new(stream.name.to_string(), tally);
             if cx.stream_row(cluster, stream.name).is_none() {
                 Share { hidden_stream: Some(stream_entity(stream)), ..share }.add_to(&mut hidden);
-            } else if !has_one_stream
-                && let Some(pill) = badges.at_stream(stream, &tally.own_text())
-            {
+            } else if !has_one_stream && let Some(pill) = badges.at_stream(stream, &share) {
                 let text = share.named_text();
                 badges.add(share, text, pill);
             } else {

@@ -52,7 +52,7 @@ impl Tally {
         })
     }
 
-    /// Returns it in words for the stream that has suffered it, which is itself the copy if it has missed any.
+    /// Returns it in words for the stream that has suffered it. A stream that has missed any is the copy.
     pub(super) fn own_text(self) -> String {
         if self.count == Count::Missed {
             return format!("{} {MISSED}", grouped(self.messages));
