@@ -21,6 +21,7 @@ const NO_TABS: &str =
     "This embed is not allowed to open tabs. Copy this address and open it yourself.";
 const NO_DOWNLOADS: &str = "If no file was saved, the host page blocks downloads. Copy this address, \
      open it, and save the file there.";
+const NO_DOWNLOADS_OR_LINK: &str = "If no file was saved, the host page blocks downloads.";
 const NO_DOWNLOADS_IN_PACKAGE: &str =
     "If no file was saved, your learning platform blocks downloads.";
 
@@ -42,6 +43,9 @@ pub(crate) fn BlockedDialog() -> impl IntoView {
         let Some(link) = link.and_then(|link| link.dyn_into::<HtmlAnchorElement>().ok()) else {
             return;
         };
+        if event.default_prevented() {
+            return;
+        }
         event.prevent_default();
         match window().open_with_url_and_target(&link.href(), "_blank") {
             Ok(Some(tab)) => _ = tab.set_opener(&JsValue::NULL),
@@ -53,7 +57,10 @@ pub(crate) fn BlockedDialog() -> impl IntoView {
             // A package opens no links, so there is no address to offer.
             return player.dispatch(PlayerCommand::ShowNotice(NO_DOWNLOADS_IN_PACKAGE.to_owned()));
         }
-        show(NO_DOWNLOADS, share::moment_address(player));
+        match share::moment_address(player) {
+            Some(address) => show(NO_DOWNLOADS, address),
+            None => player.dispatch(PlayerCommand::ShowNotice(NO_DOWNLOADS_OR_LINK.to_owned())),
+        }
     });
     let text: Signal<String> = address.into();
     view! {

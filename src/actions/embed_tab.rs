@@ -33,17 +33,18 @@ impl From<Embed> for Choice {
     }
 }
 
-/// The contents of the tab, for the moment at which it is opened.
+/// The contents of the tab, for the moment at which it is opened. That moment is among the choices only if
+/// `may_share_run`.
 #[component]
-pub(super) fn EmbedTab() -> impl IntoView {
+pub(super) fn EmbedTab(may_share_run: bool) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
-    let SharedRun { run: moment, omissions, .. } = player.share_link();
+    let SharedRun { run: moment, omissions } = SharedRun::new(player.run_to_moment());
     let text = moment.shareable();
     let loader = expect_context::<Loader>();
     let third_party = untrack(|| loader.shown_third_party())
         .map(|it| Embed::from_markdown(EmbedContent::third_party(&it.text), &it.text));
     let is_in_playground = loader.playground.read_untracked().is_some();
-    let link = text.as_deref().ok();
+    let link = if may_share_run { text.as_deref().ok() } else { None };
     let first_playground = || EmbedContent::Lesson(playground::ALL[0].file.to_owned());
     let first = third_party
         .as_ref()

@@ -1,6 +1,7 @@
 //! The user's own files: dropped on the selected object store or chosen with a button, and downloaded again.
 //!
-//! They never leave the browser. In the store, all copies of a file's chunks share one piece of memory.
+//! They leave the browser only in a link that the user has agreed to. In the store, all copies of a file's
+//! chunks share one piece of memory.
 
 use std::sync::Arc;
 
@@ -15,7 +16,7 @@ use windtunnel_query::Entity;
 use windtunnel_query::stores::files::{FileClient, FilePanel, ListedObject, download, get, put};
 
 use crate::browser::download::save;
-use crate::browser::read_file::{read_file, take_chosen_file, take_dropped_files};
+use crate::browser::read_file::{read_file, take_chosen_file, take_dropped_tree};
 use crate::state::handle::PlayerHandle;
 use crate::state::panels::Panels;
 use crate::widgets::translation::{phrase, replaced};
@@ -129,7 +130,7 @@ fn drop_zone(files: FileState, bucket: String, client: FileClient) -> impl IntoV
             on:drop=move |event: web_sys::DragEvent| {
                 event.prevent_default();
                 is_dragged_over.set(false);
-                upload_dropped(&take_dropped_files(&event));
+                files.with_dropped(&event, upload_dropped.clone());
             }
         >
             <input
@@ -139,7 +140,7 @@ fn drop_zone(files: FileState, bucket: String, client: FileClient) -> impl IntoV
                 on:change=move |event| upload(take_chosen_file(&event).as_slice())
             />
             <span>{format!("Drop a file on {bucket}, or choose one")}</span>
-            <span class="quiet">{format!("{} uploads it. The file never leaves your browser.", client.name)}</span>
+            <span class="quiet">{format!("{} uploads it. The file stays in your browser unless you share the run.", client.name)}</span>
         </label>
     }
 }
@@ -223,13 +224,24 @@ impl FileState {
         files
     }
 
-    /// Uploads the first of some files that were dropped on a store on the stage, and selects the store.
-    pub(crate) fn drop_on(self, store: &Entity, list: &[web_sys::File]) {
+    /// Uploads the first file of a drop on a store on the stage, and selects the store.
+    pub(crate) fn drop_on(self, store: &Entity, event: &web_sys::DragEvent) {
         self.player.select(Some(store.clone()));
         let panel = self.player.query(|player| player.file_panel(Some(store)));
         if let Some(FilePanel { bucket, client: Some(client), .. }) = panel {
-            self.upload(list, &bucket, &client);
+            self.with_dropped(event, move |list| self.upload(list, &bucket, &client));
         }
+    }
+
+    /// Passes the files of a drop to `take`, once any folder has been read.
+    fn with_dropped(self, event: &web_sys::DragEvent, take: impl Fn(&[web_sys::File]) + 'static) {
+        let dropped = take_dropped_tree(event);
+        spawn_local(async move {
+            match dropped.await {
+                Ok(list) => take(&list),
+                Err(why) => self.report(why),
+            }
+        });
     }
 
     /// Shows a problem: in the panel, or on the stage while the inspector is closed.
@@ -243,7 +255,7 @@ impl FileState {
 
     /// Reads the first of some files and uploads it to a store.
     fn upload(self, list: &[web_sys::File], bucket: &str, client: &FileClient) {
-        // A dragged folder or text is no file.
+        // Dragged text is no file.
         let Some(file) = list.first().cloned() else { return };
         let name = file.name();
         let has_several = list.len() > 1;

@@ -4,10 +4,11 @@ use leptos::prelude::*;
 
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::saved_run::link;
-use windtunnel_player::saved::SharedRun;
+use windtunnel_player::saved::{SharedRun, own_files_notice};
 
 use super::embed_tab::{EmbedTab, ONLY_CODE};
 use crate::browser::url_options::{base_url, site_url};
+use crate::state::autosave::Autosave;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::widgets::copy_field::CopyField;
@@ -23,6 +24,7 @@ const TO_MOMENT: &str =
     "Anyone who opens this link sees this moment and can step back through the run.";
 /// The description of a link to the beginning of a run or a lesson.
 const TO_BEGINNING: &str = "Anyone who opens this link starts at the beginning.";
+const NOT_AGREED: &str = "There is no link to this run until you agree.";
 const NO_SERVER: &str = "Nothing is stored on a server.";
 /// The sentence about what no link to a run has.
 const NO_CONSOLE: &str =
@@ -30,24 +32,50 @@ const NO_CONSOLE: &str =
 
 #[component]
 pub(crate) fn ShareDialog(open: RwSignal<bool>) -> impl IntoView {
-    let tab = RwSignal::new(LINK);
-    let contents = move || {
-        open.get().then(|| match tab.get() {
-            LINK => view! { <LinkTab/> }.into_any(),
-            _ => view! { <EmbedTab/> }.into_any(),
-        })
-    };
     view! {
         <Dialog open id="share-title" title="Share" class="help share">
-            <Tabs label="Ways to share" names=TABS selected=tab/>
-            <div role="tabpanel" aria-labelledby=move || tab_id(tab.get())>{replaced(contents)}</div>
+            <Show when=move || open.get()><Ways/></Show>
         </Dialog>
+    }
+}
+
+/// The tabs of the dialog. If the run has got files from the user's computer, the tabs offer nothing that
+/// contains the run until the sender agrees. The question comes again each time that the dialog opens.
+#[component]
+fn Ways() -> impl IntoView {
+    let player = expect_context::<PlayerHandle>();
+    let autosave = expect_context::<Autosave>();
+    let notice = own_files_notice(&player.own_files());
+    let may_share_run = RwSignal::new(notice.is_none());
+    let consent = notice.map(|notice| {
+        view! {
+            <div class="share__consent">
+                <p>{phrase(notice)}</p>
+                {checkbox(may_share_run, "I agree that the content of these files may be in the link")}
+                <button type="button" class="btn" on:click=move |_| autosave.download()>
+                    "Download the run instead"
+                </button>
+            </div>
+        }
+    });
+    let tab = RwSignal::new(LINK);
+    let contents = move || {
+        let may_share_run = may_share_run.get();
+        match tab.get() {
+            LINK => view! { <LinkTab may_share_run/> }.into_any(),
+            _ => view! { <EmbedTab may_share_run/> }.into_any(),
+        }
+    };
+    view! {
+        {consent}
+        <Tabs label="Ways to share" names=TABS selected=tab/>
+        <div role="tabpanel" aria-labelledby=move || tab_id(tab.get())>{replaced(contents)}</div>
     }
 }
 
 /// The link to the moment at which the tab is opened.
 #[component]
-fn LinkTab() -> impl IntoView {
+fn LinkTab(may_share_run: bool) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<Loader>();
     let moment = player.run_to_moment();
@@ -65,28 +93,19 @@ fn LinkTab() -> impl IntoView {
     };
     let is_from_beginning = RwSignal::new(false);
     let choice = label.map(|label| checkbox(is_from_beginning, label));
-    let includes_dropped = RwSignal::new(false);
-    let shown_link = Memo::new(move |_| {
-        let share = |run: &SavedRun, options, if_complete| {
-            ShareLink::new(player, run, includes_dropped.get(), options, if_complete)
-        };
-        match (is_from_beginning.get(), &lesson, &whole_run) {
-            (true, Some(lesson), _) => ShareLink {
-                address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
-                description: format!("{TO_BEGINNING} {NO_SERVER}"),
-                has_dropped_files: false,
-            },
-            (true, _, Some(run)) => share(run, "?present=1", TO_BEGINNING),
-            _ => share(&moment, "", TO_MOMENT),
-        }
+    let shown_link = Memo::new(move |_| match (is_from_beginning.get(), &lesson, &whole_run) {
+        (true, Some(lesson), _) => ShareLink {
+            address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
+            description: format!("{TO_BEGINNING} {NO_SERVER}"),
+        },
+        _ if !may_share_run => ShareLink { address: None, description: NOT_AGREED.to_owned() },
+        (true, _, Some(run)) => ShareLink::new(run, "?present=1", TO_BEGINNING),
+        _ => ShareLink::new(&moment, "", TO_MOMENT),
     });
     let text = Signal::derive(move || shown_link.get().address.unwrap_or_default());
     view! {
         <p>{move || phrase(shown_link.get().description)}</p>
         {choice}
-        <Show when=move || shown_link.read().has_dropped_files>
-            {checkbox(includes_dropped, "Include the files from my computer")}
-        </Show>
         <Show when=move || shown_link.read().address.is_some()>
             <CopyField text label="The link"/>
         </Show>
@@ -96,29 +115,16 @@ fn LinkTab() -> impl IntoView {
 /// A link as the dialog shows it.
 #[derive(Clone, PartialEq)]
 struct ShareLink {
-    /// Its address; none if it is too large.
+    /// Its address; none if it is too large, or the sender has not agreed.
     address: Option<String>,
     /// A sentence about its contents, or about the limit that it exceeds.
     description: String,
-    /// True if its run uses files from the user's disk, whether or not the link has their contents.
-    has_dropped_files: bool,
 }
 
 impl ShareLink {
     /// Creates the link of a run. `if_complete` describes it, unless it has only the code of its programs.
-    fn new(
-        player: PlayerHandle,
-        run: &SavedRun,
-        includes_dropped: bool,
-        options: &str,
-        if_complete: &str,
-    ) -> Self {
-        let mut shared = SharedRun::new(run.clone(), |file| player.is_dropped(file));
-        let has_dropped_files = shared.has_private_content;
-        if includes_dropped {
-            shared = SharedRun::new(run.clone(), |_| false);
-        }
-        let SharedRun { run, omissions, .. } = shared;
+    fn new(run: &SavedRun, options: &str, if_complete: &str) -> Self {
+        let SharedRun { run, omissions } = SharedRun::new(run.clone());
         let contents = if run.has_only_code { ONLY_CODE } else { if_complete };
         let (address, description) = match run.shareable() {
             Ok(text) => {
@@ -127,7 +133,7 @@ impl ShareLink {
             }
             Err(why) => (None, why),
         };
-        Self { address, description, has_dropped_files }
+        Self { address, description }
     }
 }
 
@@ -136,7 +142,11 @@ fn address(options: &str, link: &str) -> String {
     format!("{}{options}#s={link}", base_url())
 }
 
-/// Returns the address of the current moment. If that is too large, the page that it opens says so.
-pub(crate) fn moment_address(player: PlayerHandle) -> String {
-    address("", &player.share_link().run.encode())
+/// Returns the address of the current moment. If that is too large, the page that it opens says so. Returns
+/// `None` if the run has got files from the user's computer: only the dialog asks for the consent to that.
+pub(crate) fn moment_address(player: PlayerHandle) -> Option<String> {
+    if !player.own_files().is_empty() {
+        return None;
+    }
+    Some(address("", &SharedRun::new(player.run_to_moment()).run.encode()))
 }

@@ -1,14 +1,21 @@
 //! The files that the user chooses or drops. They are read and hashed in slices, so that the page stays
 //! responsive.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
+use js_sys::{Array, Promise};
 use leptos::prelude::event_target;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
+use web_sys::{FileSystemDirectoryEntry, FileSystemEntry, FileSystemFileEntry};
 use windtunnel_engine::client::object::{File, Hasher};
 use windtunnel_query::stores::files::size_error;
 
 /// The number of bytes that are read and hashed at a time.
 const SLICE_BYTES: u32 = 1 << 20;
+/// The most files and folders within a dropped folder.
+const MAX_FOLDER_ENTRIES: usize = 1_000;
 
 /// Takes the file out of the `<input>` in which it was chosen.
 pub(crate) fn take_chosen_file(event: &web_sys::Event) -> Option<web_sys::File> {
@@ -36,6 +43,80 @@ pub(crate) fn take_dropped_files(event: &web_sys::DragEvent) -> Vec<web_sys::Fil
     allow_drop(event.clone());
     let Some(list) = event.data_transfer().and_then(|data| data.files()) else { return Vec::new() };
     (0..list.length()).filter_map(|index| list.get(index)).collect()
+}
+
+/// Takes the files of a drop like [`take_dropped_files`], and looks into dropped folders. The error is a
+/// sentence.
+pub(crate) fn take_dropped_tree(
+    event: &web_sys::DragEvent,
+) -> impl Future<Output = Result<Vec<web_sys::File>, String>> + use<> {
+    allow_drop(event.clone());
+    // The browser empties the list of items when the event's handler returns.
+    let (mut files, mut folders) = (Vec::new(), Vec::new());
+    if let Some(items) = event.data_transfer().map(|data| data.items()) {
+        for item in (0..items.length()).filter_map(|index| items.get(index)) {
+            match item.webkit_get_as_entry() {
+                Ok(Some(entry)) if entry.is_directory() => folders.push(entry),
+                _ => files.extend(item.get_as_file().ok().flatten()),
+            }
+        }
+    }
+    async move {
+        for folder in folders {
+            files.extend(files_in(folder).await?);
+        }
+        let mut names = BTreeSet::new();
+        match files.iter().map(web_sys::File::name).find(|name| !names.insert(name.clone())) {
+            Some(name) => Err(format!(
+                "Nothing was taken: several files are named {name}, and files are known by their names."
+            )),
+            None => Ok(files),
+        }
+    }
+}
+
+/// Returns the files in a folder and its subfolders, without hidden ones. The error is a sentence.
+async fn files_in(folder: FileSystemEntry) -> Result<Vec<web_sys::File>, String> {
+    let name = folder.name();
+    let unreadable = |_| format!("The folder {name} cannot be read.");
+    let mut files = Vec::new();
+    let mut entries = vec![folder];
+    let mut next = 0;
+    while let Some(entry) = entries.get(next).cloned() {
+        next += 1;
+        if entry.is_file() {
+            let entry: FileSystemFileEntry = entry.unchecked_into();
+            let file = Promise::new(&mut |resolve, reject| {
+                entry.file_with_callback_and_callback(&resolve, &reject);
+            });
+            files.push(JsFuture::from(file).await.map_err(unreadable)?.unchecked_into());
+            continue;
+        }
+        let reader = entry.unchecked_into::<FileSystemDirectoryEntry>().create_reader();
+        loop {
+            // Each call returns the next few entries, and an empty list after the last.
+            let batch = Promise::new(&mut |resolve, reject| {
+                if let Err(error) =
+                    reader.read_entries_with_callback_and_callback(&resolve, &reject)
+                {
+                    _ = reject.call1(&JsValue::NULL, &error);
+                }
+            });
+            let batch: Array = JsFuture::from(batch).await.map_err(unreadable)?.unchecked_into();
+            if batch.length() == 0 {
+                break;
+            }
+            let found = batch.iter().map(JsCast::unchecked_into::<FileSystemEntry>);
+            entries.extend(found.filter(|it| !it.name().starts_with('.')));
+            if entries.len() > MAX_FOLDER_ENTRIES + 1 {
+                return Err(format!(
+                    "Nothing was taken: {name} has more than {MAX_FOLDER_ENTRIES} files and folders."
+                ));
+            }
+        }
+    }
+    files.sort_by_key(web_sys::File::name);
+    Ok(files)
 }
 
 /// Reads a text file whose size has been checked. The error is a clause.

@@ -64,7 +64,7 @@ pub(crate) fn Header(
         // A package opens no links.
         ().into_any()
     } else if embed {
-        full_page_link(player).into_any()
+        full_page_link(player, panels).into_any()
     } else {
         view! {
             <button type="button" class="btn ghost header__share" aria-haspopup="dialog" on:click=share>"Share"</button>
@@ -171,21 +171,28 @@ fn MoreMenu(theme: RwSignal<Theme>) -> impl IntoView {
 }
 
 /// Returns the link from a frame to the current moment on a page of its own. Its address is computed when it
-/// is about to be used.
-fn full_page_link(player: PlayerHandle) -> impl IntoView {
-    let address = RwSignal::new("./".to_owned());
+/// is about to be used. If the run needs the sender's consent, the link opens the dialog *Share* instead.
+fn full_page_link(player: PlayerHandle, panels: Panels) -> impl IntoView {
+    let address = RwSignal::new(None);
     let update_address = move || address.set(share::moment_address(player));
+    let open = move |event: web_sys::MouseEvent| {
+        update_address();
+        if address.read_untracked().is_none() {
+            event.prevent_default();
+            panels.share.set(true);
+        }
+    };
     view! {
         <a
             class="btn ghost"
-            href=address
+            href=move || address.get().unwrap_or_else(|| "./".to_owned())
             target="_blank"
             rel="noopener"
             aria-label="Open in Windtunnel"
             title="Open in Windtunnel"
             on:pointerenter=move |_| update_address()
             on:focus=move |_| update_address()
-            on:click=move |_| update_address()
+            on:click=open
         >
             <span class="wide-word">"Open in Windtunnel"</span>
             {Icon::Share.view()}

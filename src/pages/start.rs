@@ -148,7 +148,7 @@ fn show_figure(player: PlayerHandle, page: Element) {
     };
     // No published playground has this world, so the link must not name one.
     let address =
-        move || format!("{}#s={}", page::EMBED, player.share_link().run.at_place(None).encode());
+        move || format!("{}#s={}", page::EMBED, player.run_to_moment().at_place(None).encode());
     fill("#hero-figure", move || view! { <Figure reset address/> });
     play_while_in_view(player, page);
 }

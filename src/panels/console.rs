@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use super::console_entry::{
     Entry, PrintedEntries, PrintedEntry, announce_output, line_counts, restored_transcript,
 };
-use super::console_question::{give_files, question, waiting};
+use super::console_question::{give_dropped_files, question, waiting};
 use super::design_row::DesignRow;
 use crate::browser::focus;
-use crate::browser::read_file::{allow_drop, take_dropped_files};
+use crate::browser::read_file::allow_drop;
 use crate::state::announcer::AnnouncementPart;
 use crate::state::handle::PlayerHandle;
 
@@ -170,7 +170,7 @@ pub(crate) fn Console() -> impl IntoView {
         Some(default) if default.is_empty() => "Type your answer".to_owned(),
         Some(default) => format!("Type your answer, or press Enter for {default}"),
     };
-    let on_drop = move |event| give_files(player, take_dropped_files(&event));
+    let on_drop = move |event| give_dropped_files(player, &event);
     view! {
         <div class="console" on:dragover=allow_drop on:drop=on_drop>
             <DesignRow/>

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_console::Question;
+use windtunnel_engine::client::object::File;
 use windtunnel_player::{Player, PlayerCommand};
 
-use crate::browser::read_file::{read_file, take_chosen_file};
+use crate::browser::read_file::{read_file, take_chosen_file, take_dropped_tree};
 use crate::state::handle::PlayerHandle;
 
 /// Draws the open question, if there is one. A click answers it as typing does.
@@ -27,7 +28,12 @@ pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> i
     };
     let chooser = move || {
         let on_file_chosen = move |event| {
-            give_files(player, Vec::from_iter(take_chosen_file(&event)));
+            let Some(chosen) = take_chosen_file(&event) else { return };
+            spawn_local(async move {
+                if let Some(file) = read_or_report(player, &chosen).await {
+                    player.answer_with_file(&file);
+                }
+            });
             focus_prompt();
         };
         view! {
@@ -38,7 +44,7 @@ pub(super) fn question(player: PlayerHandle, asked: Memo<Option<Question>>) -> i
         }
     };
     let draw = move |asked: Question| {
-        let wants_file = asked.wants_file();
+        let wants_file = asked.wanted_file().is_some();
         let is_free_text = asked.choices.is_empty();
         let default = if is_free_text { asked.default } else { None };
         let default = default.map(|default| match default.as_str() {
@@ -95,15 +101,30 @@ pub(super) fn waiting(player: PlayerHandle, asked: Memo<Option<Question>>) -> im
     }
 }
 
-/// Reads files, and gives them to the console.
-pub(super) fn give_files(player: PlayerHandle, files: Vec<web_sys::File>) {
+/// Reads the files of a drop, and gives them to the console.
+pub(super) fn give_dropped_files(player: PlayerHandle, event: &web_sys::DragEvent) {
+    let dropped = take_dropped_tree(event);
     spawn_local(async move {
-        for file in files {
-            match read_file(&file, |_| true).await {
-                Some(Ok(file)) => player.give_file(&Arc::new(file)),
-                Some(Err(why)) => player.dispatch(PlayerCommand::ShowNotice(why)),
-                None => {}
+        match dropped.await {
+            Ok(files) => {
+                for file in files {
+                    if let Some(file) = read_or_report(player, &file).await {
+                        player.give_file(&file);
+                    }
+                }
             }
+            Err(why) => player.dispatch(PlayerCommand::ShowNotice(why)),
         }
     });
+}
+
+/// Reads a file, or shows why that is not possible.
+async fn read_or_report(player: PlayerHandle, file: &web_sys::File) -> Option<Arc<File>> {
+    match read_file(file, |_| true).await? {
+        Ok(file) => Some(Arc::new(file)),
+        Err(why) => {
+            player.dispatch(PlayerCommand::ShowNotice(why));
+            None
+        }
+    }
 }

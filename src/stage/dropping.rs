@@ -7,7 +7,7 @@ use windtunnel_query::Entity;
 
 use crate::actions::files::FileState;
 use crate::browser::dom::closest;
-use crate::browser::read_file::{has_files, take_dropped_files};
+use crate::browser::read_file::{allow_drop, has_files};
 
 /// The state of a drag.
 #[derive(Clone, Copy)]
@@ -70,11 +70,11 @@ impl Dropping {
         if event.default_prevented() {
             return;
         }
-        let dropped = take_dropped_files(event);
+        allow_drop(event.clone());
         if let Some(store) = store_under(event).and_then(|id| Entity::from_id(&id))
-            && !dropped.is_empty()
+            && has_files(event)
         {
-            files.drop_on(&store, &dropped);
+            files.drop_on(&store, event);
         }
     }
 }

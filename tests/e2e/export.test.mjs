@@ -1,6 +1,8 @@
 // From the start page to a design of one's own, its zip, the editor, and back into the console.
 
 import { execFileSync } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, enter, open, openTab, output, visit } from "./support/page.mjs";
@@ -11,15 +13,20 @@ import json, sys, zipfile
 archive = zipfile.ZipFile(sys.argv[1])
 print(json.dumps({name: archive.read(name).decode() for name in archive.namelist()}))`;
 
-/** Drops files on the console, given their texts by their paths. */
-async function drop(page, files) {
+/** Writes files, given their texts by their paths, and drags their folder to the console as from a desktop. */
+async function dropFolder(page, files) {
+  for (const [path, text] of Object.entries(files)) {
+    const file = test.info().outputPath(path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
   await openTab(page, "Console");
-  const dataTransfer = await page.evaluateHandle((files) => {
-    const data = new DataTransfer();
-    for (const [path, text] of Object.entries(files)) data.items.add(new File([text], path.split("/").pop()));
-    return data;
-  }, files);
-  await page.locator(".console").dispatchEvent("drop", { dataTransfer });
+  const { x, y, width, height } = await page.locator(".console").boundingBox();
+  const data = { items: [], files: [test.info().outputPath("nats-design")], dragOperationsMask: 1 };
+  const session = await page.context().newCDPSession(page);
+  for (const type of ["dragEnter", "dragOver", "drop"]) {
+    await session.send("Input.dispatchDragEvent", { type, x: x + width / 2, y: y + height / 2, data });
+  }
   await expect(output(page).getByText("is now available")).toHaveCount(Object.keys(files).length);
 }
 
@@ -60,7 +67,7 @@ test("a design is exported, opens in the editor, and comes back by its script", 
 
   await test.step("the script adds the missing region", async () => {
     await open(page, "playground-empty.html");
-    await drop(page, Object.fromEntries(Object.entries(files).filter(([path]) => /setup|json$/.test(path))));
+    await dropFolder(page, files);
     await enter(page, "sh setup.sh");
     await expect(output(page)).toContainText("Stream COPY was created");
     await enter(page, "cli-eu-west> nats stream ls --names");

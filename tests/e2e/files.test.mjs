@@ -82,7 +82,7 @@ test("an object store takes a file up to its limit, and gives it back", { tag: "
   });
 });
 
-test("dropped files go into an object store, but not into a sealed one or into a link", async ({ page }) => {
+test("dropped files go into an object store, but not into a sealed one, nor a large one into a link", async ({ page }) => {
   await open(page, "playground-objects.html");
 
   await test.step("while a file is dragged the stage shows where it can be dropped, and takes it", async () => {
@@ -165,8 +165,9 @@ test("dropped files go into an object store, but not into a sealed one or into a
     await expect(page.getByText("This store is sealed: you cannot add files.")).toBeVisible();
   });
 
-  await test.step("a link holds a dropped file by its name only, and says so", async () => {
+  await test.step("a link holds a large file by its name only, and says so", async () => {
     await page.getByRole("button", { name: /share/i }).first().click();
+    await page.getByLabel("I agree that the content of these files may be in the link").check();
     await expect(page.getByRole("dialog")).toContainText(/leaves out the content of .*card\.bin/);
     const link = await page.getByTestId("share-link").inputValue();
     expect(link.length).toBeLessThan(2_000);

@@ -89,24 +89,31 @@ test("objects keep their contents, and the page says what is left out", async ({
   await reload(page);
   expect(await object(page, "diary.txt")).toBe("private");
 
-  await test.step("a link has a dropped file only on request", async () => {
+  await test.step("there is no link to a run with a dropped file until the sender agrees", async () => {
     await button(page, "Share").click();
     const dialog = page.getByRole("dialog", { name: "Share" });
     const link = dialog.getByRole("textbox", { name: "The link" });
-    await expect(dialog).toContainText("leaves out the content of diary.txt");
-    const without = await link.inputValue();
-    await dialog.getByLabel("Include the files from my computer").press("Space");
-    await expect(dialog).not.toContainText("diary.txt");
+    await expect(dialog).toContainText("This run has got diary.txt from your computer");
+    await expect(link).toHaveCount(0);
+    expect(await accessibilityFindings(page)).toEqual([]);
+    await dialog.getByRole("tab", { name: "Embed" }).click();
+    await expect(dialog.getByRole("textbox", { name: "The HTML for your page" })).not.toHaveValue(/s=\d/);
+    await expect(dialog.getByRole("option", { name: "This moment" })).toHaveCount(0);
+    await dialog.getByRole("tab", { name: "Link" }).click();
+    const download = page.waitForEvent("download");
+    await dialog.getByRole("button", { name: "Download the run instead" }).click();
+    expect((await download).suggestedFilename()).toMatch(/\.windtunnel\.json$/);
+    await dialog.getByLabel("I agree that the content of these files may be in the link").press("Space");
     const complete = await link.inputValue();
+    await page.keyboard.press("Escape");
+    await button(page, "Share").click();
+    await expect(link).toHaveCount(0);
     await page.keyboard.press("Escape");
 
     const recipient = await context.newPage();
-    await visit(recipient, without);
-    await expect(recipient.getByText(/diary\.txt .* was left out/).first()).toBeVisible();
-    expect(await object(recipient, "note.txt")).toBe("written");
-    await expect(restored(recipient)).toHaveCount(0);
-    await recipient.goto("about:blank");
     await visit(recipient, complete);
+    await expect(restored(recipient)).toHaveCount(0);
+    expect(await object(recipient, "note.txt")).toBe("written");
     expect(await object(recipient, "diary.txt")).toBe("private");
     await recipient.close();
   });

@@ -82,9 +82,10 @@ impl Question {
         Self { default: Some(default.to_owned()), ..self }
     }
 
-    /// Returns whether a file answers it.
-    pub fn wants_file(&self) -> bool {
-        matches!(self.purpose, Purpose::File { .. })
+    /// Returns the name of the file that it asks for, if it asks for one.
+    pub fn wanted_file(&self) -> Option<&str> {
+        let Purpose::File { path, .. } = &self.purpose else { return None };
+        Some(crate::session::base_name(path))
     }
 
     /// Returns the answer that a typed text means: a choice may be given by its beginning, or by its number.

@@ -51,7 +51,8 @@ pub(super) fn FigurePage(options: UrlOptions) -> impl IntoView {
     // The link to a moment cannot hold an author's file as well, and without it there would be no controls.
     let address = move || match untrack(|| loader.shown_third_party()) {
         Some(file) => format!("{}{}", base_url(), link::encode(&file.text, 0)),
-        None => share::moment_address(player),
+        // A run with a file from the user's computer is in no link, so the playground begins again.
+        None => share::moment_address(player).unwrap_or_else(base_url),
     };
     view! {
         <div class="figure-page" class:loading=loader.loading class:figure-page--empty=is_empty>

@@ -9,9 +9,10 @@ use leptos::task::spawn_local;
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_model::ProgramState;
 use windtunnel_panels::editing::{LineMarks, guess_language, is_source_file};
+use windtunnel_player::PlayerCommand;
 use windtunnel_query::Entity;
 
-use crate::browser::read_file::{has_files, read_file, take_dropped_files};
+use crate::browser::read_file::{has_files, read_file, take_dropped_tree};
 use crate::state::autosave::is_kept_by_host;
 use crate::state::drafts::{Drafts, NEW_DRAFT};
 use crate::state::handle::PlayerHandle;
@@ -50,16 +51,22 @@ pub(crate) fn ProgramTab() -> impl IntoView {
     };
     let on_drop = move |event: web_sys::DragEvent| {
         is_dragged_over.set(false);
-        let files = take_dropped_files(&event);
-        if !files.is_empty() {
-            spawn_local(async move {
-                let mut sentences = Vec::new();
-                for file in files {
-                    sentences.push(take_file(player, drafts, &file).await);
-                }
-                about_files.try_set(Some(sentences.join(" ")));
-            });
+        if !has_files(&event) {
+            return;
         }
+        let dropped = take_dropped_tree(&event);
+        spawn_local(async move {
+            let mut sentences = Vec::new();
+            match dropped.await {
+                Ok(files) => {
+                    for file in files {
+                        sentences.push(take_file(player, drafts, &file).await);
+                    }
+                }
+                Err(why) => sentences.push(why),
+            }
+            about_files.try_set(Some(sentences.join(" ")));
+        });
     };
     view! {
         <div
@@ -118,6 +125,7 @@ async fn take_file(player: PlayerHandle, drafts: Drafts, file: &web_sys::File) -
             Ok(code) => set_code(drafts, code.replace("\r\n", "\n"), true),
             Err(why) => return format!("{name} was not opened: {why}."),
         }
+        player.dispatch(PlayerCommand::NoteOwnFile(name.clone()));
         return format!("{name} is in the editor.");
     }
     player.add_file(Arc::new(file));

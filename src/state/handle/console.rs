@@ -29,6 +29,13 @@ impl PlayerHandle {
         }
     }
 
+    /// Answers the console's question with a file, whatever its name.
+    pub(crate) fn answer_with_file(self, file: &Arc<File>) {
+        if self.state.try_update_value(|state| state.player.answer_with_file(file)).is_some() {
+            self.refresh();
+        }
+    }
+
     /// Runs a complete line of the console, which asks no questions.
     pub(crate) fn enter_line(self, line: &str) {
         self.state.update_value(|state| state.player.enter(line));

@@ -6,6 +6,7 @@ mod results;
 mod what_if;
 mod workers;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use leptos::prelude::*;
@@ -18,7 +19,6 @@ use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_menus::table::MenuAction;
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::saved::SharedRun;
 use windtunnel_player::what_if::{WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_query::Entity;
@@ -167,14 +167,11 @@ impl PlayerHandle {
         })
     }
 
-    /// Returns a link to the current moment, without the contents of dropped files.
-    pub(crate) fn share_link(self) -> SharedRun {
-        SharedRun::new(self.run_to_moment(), |file| self.is_dropped(file))
-    }
-
-    /// Returns whether a file has content from the user's disk, in their own run or in a what-if.
-    pub(crate) fn is_dropped(self, file: &File) -> bool {
-        self.with_own_player(|own| own.is_dropped(file)) || self.query(|it| it.is_dropped(file))
+    /// Returns the names of the files that have come from the user's disk, in their own run or in a what-if.
+    pub(crate) fn own_files(self) -> BTreeSet<String> {
+        let mut names = self.with_own_player(|own| own.own_files().clone());
+        names.extend(self.query(|shown| shown.own_files().clone()));
+        names
     }
 
     /// Returns the run up to the current moment, without the contents of any files.

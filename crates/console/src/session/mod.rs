@@ -48,8 +48,10 @@ pub struct Session {
     /// Clones of the session share these, because the player makes a clone for each line.
     entries: Vec<Arc<ConsoleEntry>>,
     files: Vec<Arc<File>>,
-    /// The digests of the files that came from the user's disk, and of those that were made by appending one.
+    /// The digests of the files that came from the user's disk.
     dropped: BTreeSet<String>,
+    /// See [`Self::own_files`].
+    own_files: BTreeSet<String>,
     /// The condition of the last `until` line, until the caller takes it.
     awaited: Option<String>,
     /// The work that the line being entered did before its earlier questions. `None` unless a person who can
@@ -75,6 +77,7 @@ impl Session {
             entries: Vec::new(),
             files: Vec::new(),
             dropped: BTreeSet::new(),
+            own_files: BTreeSet::new(),
             awaited: None,
             earlier: None,
             contexts: Contexts::default(),
@@ -121,13 +124,25 @@ impl Session {
         self.files.push(file);
     }
 
-    /// Adds a file from the user's disk, whose content a share link omits unless the user asks for it.
+    /// Adds a file from the user's disk.
     pub fn add_dropped_file(&mut self, file: Arc<File>) {
         self.dropped.insert(file.digest.clone());
+        self.note_own_file(&file.name);
         self.add_file(file);
     }
 
-    /// Returns whether a file, under any name, has content from the user's disk.
+    /// Records that the run has got the content of a file from the user's disk.
+    pub fn note_own_file(&mut self, name: &str) {
+        self.own_files.insert(name.to_owned());
+    }
+
+    /// Returns the names of all files that came from the user's disk, even if they were replaced since. Scripts,
+    /// programs and streams can carry their content into any input of the run.
+    pub const fn own_files(&self) -> &BTreeSet<String> {
+        &self.own_files
+    }
+
+    /// Returns whether a file, under any name, came from the user's disk.
     pub fn is_dropped(&self, file: &File) -> bool {
         self.dropped.contains(&file.digest)
     }

@@ -108,13 +108,6 @@ impl Session {
             ))
         } else {
             let file = written.insert(new_file(name, [old, new].concat()));
-            // Appending gives a dropped file another digest, but its content is still private.
-            let is_dropped = |old: &Arc<File>| {
-                self.is_dropped(old) || self.is_dropped(&new_file("", new.to_vec()))
-            };
-            if old_file.is_some_and(is_dropped) {
-                self.dropped.insert(file.digest.clone());
-            }
             self.add_file(Arc::clone(file));
             Line::hint(format!(
                 "Saved as {} ({}), for later commands.",

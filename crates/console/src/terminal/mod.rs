@@ -185,16 +185,12 @@ impl Terminal {
         true
     }
 
-    /// Takes a file that the person gives to the console. If a question asks for a file, this file answers
-    /// it, whatever its name.
+    /// Takes a file that the person gives to the console. If a question asks for a file of this name, this
+    /// file answers it.
     pub fn give_file(&mut self, file: &File, session: &mut Session, world: &World) {
-        let wanted = self.question().and_then(|question| match &question.purpose {
-            Purpose::File { path, .. } => Some((base_name(path), &question.text)),
-            _ => None,
-        });
-        let name = wanted.map_or(file.name.as_str(), |(name, _)| name).to_owned();
-        let answer = wanted.map(|(_, question)| format!("{question}: {}", file.name));
-        session.add_file(Arc::new(File { name, ..file.clone() }));
+        let question = self.question().filter(|it| it.wanted_file() == Some(&file.name));
+        let answer = question.map(|question| format!("{}: {}", question.text, file.name));
+        session.add_file(Arc::new(file.clone()));
         match (answer, &mut self.current) {
             (Some(answer), Some((_, phase))) => *phase = Phase::Answered(answer),
             _ => {

@@ -262,7 +262,9 @@ fn a_missing_file_is_asked_for() {
         ("object put O ./notes.txt", "? Drop or choose"),
     ]);
     let known = user.session.entries().len();
-    user.terminal.give_file(&new_file("mine.txt", "12345"), &mut user.session, &user.world);
+    user.terminal.give_file(&new_file("other.txt", "123"), &mut user.session, &user.world);
+    assert!(user.terminal.question().is_some(), "a file of another name is no answer");
+    user.terminal.give_file(&new_file("notes.txt", "12345"), &mut user.session, &user.world);
     let output = user.wait(known);
     assert!(output.contains("O > notes.txt") && output.contains("5 B"), "{output}");
 }

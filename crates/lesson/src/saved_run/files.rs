@@ -100,61 +100,6 @@ impl SavedRun {
         files.collect()
     }
 
-    /// Returns whether a program has run that could read a file for which `is_private` holds.
-    pub fn has_program_run_with(&self, is_private: impl Fn(&File) -> bool) -> bool {
-        let is_private =
-            |content: &Content| matches!(content, Content::File(file) if is_private(file));
-        let could_read = |input: &Input| {
-            matches!(input, Input::Program { .. }) && contents_of(input).iter().any(is_private)
-        };
-        let mut inputs = self.inputs.iter().map(|saved| &saved.input);
-        inputs.any(could_read) && inputs.any(Input::is_reply)
-    }
-
-    /// Replaces each payload that is the content of a private file by as many letters `x`: a file that is
-    /// piped into a command becomes its payload. Returns the number of payloads that were replaced.
-    pub fn hide_payloads(&mut self, is_private: impl Fn(&File) -> bool) -> usize {
-        let mut count = 0;
-        let mut filler_for = |payload: &str| {
-            let Content::File(file) = Content::file("", payload.as_bytes().to_vec()) else {
-                return None;
-            };
-            if payload.is_empty() || !is_private(&file) {
-                return None;
-            }
-            count += 1;
-            Some("x".repeat(payload.len()))
-        };
-        for saved in &mut self.inputs {
-            let Input::Call { call, .. } = &mut saved.input else { continue };
-            match call {
-                Call::Publish { message, .. }
-                | Call::JsPublish { message, .. }
-                | Call::Request { message, .. } => {
-                    if let Some(filler) = filler_for(&message.text) {
-                        message.text = filler;
-                    }
-                }
-                Call::Kv(op) if let Some(filler) = filler_for(&op.value) => op.value = filler,
-                Call::Object(op)
-                    if let Some(Content::Text(text)) = &op.content
-                        && let Some(filler) = filler_for(text) =>
-                {
-                    op.content = Some(Content::Text(filler.into()));
-                }
-                _ => {}
-            }
-        }
-        if count > 0 {
-            self.outcome.clear();
-            self.final_outcome = None;
-            if let Some(what_if) = &mut self.what_if {
-                what_if.outcomes = None;
-            }
-        }
-        count
-    }
-
     /// Returns the run with the contents of the [files that fit](Limits::fitting_files), and of no others. If
     /// the run is too long to leave room for them, it gets none.
     #[must_use]

@@ -122,6 +122,8 @@ pub enum PlayerCommand {
     ApplyInput(Input),
     /// Gives the console and programs a file that they can name.
     AddFile(Arc<File>),
+    /// Records that a file with this name has come from the user's disk into the editor of programs.
+    NoteOwnFile(String),
     /// Stops long work, and interrupts the console's latest line.
     Interrupt,
     /// Runs or stops a user's program.
@@ -193,6 +195,7 @@ impl PlayerCommand {
                 | Self::SetReducedMotion(_)
                 | Self::SetPace(_)
                 | Self::AddFile(_)
+                | Self::NoteOwnFile(_)
                 | Self::ShowNotice(_)
                 | Self::DismissNotice
                 | Self::ShowDetails(_)

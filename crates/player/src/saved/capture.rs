@@ -63,40 +63,26 @@ impl Capture {
     }
 }
 
-/// The run of a link, with the contents of those files that the link may have.
+/// The run of a link, with the contents of those files for which a link has room.
 #[derive(Debug, Clone)]
 pub struct SharedRun {
     /// The run.
     pub run: SavedRun,
     /// Sentences about the files that the link lacks; empty if it has all.
     pub omissions: String,
-    /// True if content was left out for being private.
-    pub has_private_content: bool,
 }
 
 impl SharedRun {
-    /// Adds the contents of its files to the run of a link, except those for which `is_private` holds.
-    pub fn new(mut run: SavedRun, is_private: impl Fn(&File) -> bool) -> Self {
-        // A program's replies have all that it has sent and printed.
-        let hides_programs = run.has_program_run_with(&is_private);
-        if hides_programs {
-            run = run.without_replies();
-        }
-        let hidden_payloads = run.hide_payloads(&is_private);
-        let (private, public): (Vec<_>, Vec<_>) = run
-            .input_files()
-            .into_iter()
-            .partition(|file| file.bytes.is_some() && is_private(file));
-        let has_private_content = hides_programs || hidden_payloads > 0 || !private.is_empty();
-        let run = run.with_contents(&public, Limits::LINK);
-        let too_large = omitted_files(&public, &run);
-        let lost: Vec<_> = public.into_iter().filter(|file| file.bytes.is_none()).collect();
+    /// Adds the contents of its files to the run of a link.
+    pub fn new(run: SavedRun) -> Self {
+        let files = run.input_files();
+        let run = run.with_contents(&files, Limits::LINK);
+        let too_large = omitted_files(&files, &run);
+        let lost: Vec<_> = files.into_iter().filter(|file| file.bytes.is_none()).collect();
         let mut sentences = Vec::new();
-        for (files, why) in [
-            (private, "which came from your computer"),
-            (too_large, "for which a link has no room"),
-            (lost, "which this run no longer has"),
-        ] {
+        for (files, why) in
+            [(too_large, "for which a link has no room"), (lost, "which this run no longer has")]
+        {
             if !files.is_empty() {
                 sentences
                     .push(format!("The link leaves out the content of {}, {why}.", names(&files)));
@@ -106,17 +92,7 @@ impl SharedRun {
             sentences.push("The link has the name, size and SHA-256 digest of such a file, and an object made from it gets \
                  random bytes.".to_owned());
         }
-        if hidden_payloads > 0 {
-            sentences
-                .push("What you piped from your own files is replaced by the letter x.".to_owned());
-        }
-        if hides_programs {
-            sentences.push(
-                "Your programs could read your own files, so the link has their code, but not what they did."
-                    .to_owned(),
-            );
-        }
-        Self { run, omissions: sentences.join(" "), has_private_content }
+        Self { run, omissions: sentences.join(" ") }
     }
 }
 
@@ -125,6 +101,21 @@ fn omitted_files(files: &[Arc<File>], run: &SavedRun) -> Vec<Arc<File>> {
     let is_omitted =
         |file: &&Arc<File>| file.bytes.is_some() && run.file(&file.name, &file.digest).is_none();
     files.iter().filter(is_omitted).cloned().collect()
+}
+
+/// Returns what a sender must agree to before there is a link to a run; `None` if the run has
+/// used no file from their computer.
+pub fn own_files_notice(own_files: &BTreeSet<String>) -> Option<String> {
+    if own_files.is_empty() {
+        return None;
+    }
+    let names: Vec<&str> = own_files.iter().map(String::as_str).collect();
+    Some(format!(
+        "This run has got {} from your computer. Anyone with a link to the run may be able to read what \
+         is in {}.",
+        list(&names),
+        if names.len() == 1 { "it" } else { "them" }
+    ))
 }
 
 /// Returns the names of files as a phrase, such as "a.png, b.png, c.png and 2 more".

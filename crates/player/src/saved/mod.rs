@@ -11,7 +11,7 @@ use std::mem::discriminant;
 use windtunnel_lesson::saved_run::FormatError;
 
 pub use crate::player::saved_console::{SavedConsole, TranscriptEntry};
-pub use capture::{Capture, SharedRun};
+pub use capture::{Capture, SharedRun, own_files_notice};
 pub use entries::{EarlierEntries, StoredEntry};
 pub use programs::{ProgramDraft, ProgramDrafts};
 pub use progress::{CourseProgress, LessonProgress};

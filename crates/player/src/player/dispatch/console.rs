@@ -1,9 +1,10 @@
 //! The commands of the console: its lines become actions, whose effects are played. Saved work reads and
 //! restores its state here.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use windtunnel_console::SessionSettings;
+use windtunnel_console::{Question, SessionSettings};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::Span;
 use windtunnel_lesson::limits::Limits;
@@ -31,6 +32,14 @@ impl Player {
     pub fn give_file(&mut self, file: &Arc<File>) {
         self.dispatch(PlayerCommand::AddFile(Arc::clone(file)));
         self.submit(Request::File(Arc::clone(file)));
+    }
+
+    /// Takes a file that the user has chosen for the console's question, whatever its name.
+    pub fn answer_with_file(&mut self, file: &Arc<File>) {
+        let wanted = self.terminal().question().and_then(Question::wanted_file);
+        let name = wanted.unwrap_or(&file.name).to_owned();
+        self.dispatch(PlayerCommand::AddFile(Arc::clone(file)));
+        self.submit(Request::File(Arc::new(File { name, ..File::clone(file) })));
     }
 
     /// Starts the terminal's next command, if it has one, and those after it while they end with `&`.
@@ -80,9 +89,11 @@ impl Player {
     pub fn restore_console(&mut self, saved: &SavedConsole, run: &SavedRun) {
         self.console.restore(&fitting_history(&saved.history, Limits::FILE), &saved.transcript);
         let files = saved.files_in(run);
-        self.playback.timeline.restore_consoles(&saved.settings, &files);
+        let listed = saved.files.iter().map(|file| (file.name.as_str(), file.digest.as_str()));
+        let settings = saved.settings.clone().with_own_files(listed);
+        self.playback.timeline.restore_consoles(&settings, &files);
         for file in files {
-            if self.is_dropped(&file) {
+            if self.playback.timeline.console().is_dropped(&file) {
                 self.programs.add_file(file);
             }
         }
@@ -98,9 +109,9 @@ impl Player {
         self.console.changes()
     }
 
-    /// Returns whether a file has content from the user's disk, and was not just written in the console.
-    pub fn is_dropped(&self, file: &File) -> bool {
-        self.playback.timeline.is_dropped(file)
+    /// Returns the names of the files that have come from the user's disk. Their content may be in any input.
+    pub fn own_files(&self) -> &BTreeSet<String> {
+        self.playback.timeline.console().own_files()
     }
 
     pub(crate) fn console_history(&self) -> &[String] {

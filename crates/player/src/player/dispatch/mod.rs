@@ -178,6 +178,10 @@ impl Player {
                 self.programs.add_file(file);
                 self.console.note_change();
             }
+            PlayerCommand::NoteOwnFile(name) => {
+                timeline.note_own_file(&name);
+                self.console.note_change();
+            }
             PlayerCommand::Program(command) => self.execute_program_command(command),
             PlayerCommand::Interrupt => self.interrupt(),
             PlayerCommand::Lesson(command) => self.dispatch_lesson(command),

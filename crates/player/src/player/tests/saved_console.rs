@@ -1,4 +1,5 @@
-//! Saved work keeps the console and the contents of objects. A link has only what its sender would expect.
+//! Saved work keeps the console and the contents of objects. It also knows which files came from the
+//! user's computer, so that no link is made without the sender's consent.
 
 use serde_json::{Value, json};
 use windtunnel_engine::client::object::{Content, File};
@@ -50,9 +51,8 @@ fn restored(player: &Player) -> Player {
     open_file(&as_json(player, Limits::SAVED))
 }
 
-fn shared(player: &Player, includes_dropped: bool) -> (Player, String) {
-    let is_private = |file: &File| !includes_dropped && player.is_dropped(file);
-    let SharedRun { run, omissions, .. } = SharedRun::new(player.playback.link(), is_private);
+fn shared(player: &Player) -> (Player, String) {
+    let SharedRun { run, omissions } = SharedRun::new(player.playback.link());
     (open_link(SavedRun::decode(&run.shareable().unwrap()).unwrap()), omissions)
 }
 
@@ -120,32 +120,73 @@ fn saved_objects_keep_their_contents() {
 }
 
 #[test]
-fn a_link_has_written_files_and_dropped_ones_only_on_request() {
-    let (player, photo) = with_objects();
-    for sender in [restored(&player), player] {
-        let (mut recipient, omissions) = shared(&sender, false);
-        assert!(recipient.console_history().is_empty());
-        assert_eq!(object(&mut recipient, "note.txt"), b"written\n");
-        for sentence in [omissions, missing_files(&recipient).unwrap()] {
-            assert!(sentence.contains("photo.png") && !sentence.contains("note.txt"), "{sentence}");
-        }
-        let (mut recipient, omissions) = shared(&sender, true);
-        assert_eq!((object(&mut recipient, "photo.png"), &*omissions), (photo.clone(), ""));
+fn a_link_has_the_files_that_fit_and_names_the_others() {
+    let (mut player, photo) = with_objects();
+    drop_file(&mut player, "film.mp4", Limits::LINK.file_bytes());
+    type_lines(&mut player, &["nats object put b film.mp4"]);
+    let (mut recipient, omissions) = shared(&player);
+    assert!(recipient.console_history().is_empty());
+    assert_eq!(object(&mut recipient, "note.txt"), b"written\n");
+    assert_eq!(object(&mut recipient, "photo.png"), photo);
+    for sentence in [omissions, missing_files(&recipient).unwrap()] {
+        assert!(sentence.contains("film.mp4") && !sentence.contains("photo.png"), "{sentence}");
     }
 }
 
 #[test]
-fn a_copy_of_a_dropped_file_stays_out_of_a_link() {
-    let (mut player, _) = with_objects();
-    for (name, line) in [
-        ("copy", "cat photo.png > copy"),
-        ("copy", "echo more >> copy"),
-        ("note.txt", "cat photo.png >> note.txt"),
-    ] {
-        type_lines(&mut player, &[line]);
-        let file = player.console_files().find(|file| file.name == name).unwrap();
-        assert!(player.is_dropped(file), "{line}");
+fn a_run_knows_its_own_files_after_they_are_replaced_undone_and_reloaded() {
+    let mut player = open_playground("empty");
+    type_lines(&mut player, &["nats kv add conf", "echo written > note.txt"]);
+    assert!(player.own_files().is_empty());
+    let Content::File(script) = Content::file("setup.sh", "nats kv put conf db.password s3cret")
+    else {
+        panic!("a file")
+    };
+    player.give_file(&script);
+    type_lines(&mut player, &["sh setup.sh", "echo > setup.sh", "nats kv put conf a b"]);
+    assert_eq!(store_of(player.world(), US, "KV_conf").get(1).unwrap().payload, "s3cret");
+    player.dispatch(PlayerCommand::NoteOwnFile("app.py".to_owned()));
+    player.dispatch(PlayerCommand::Undo);
+    player.watch();
+    for sender in [restored(&restored(&player)), player] {
+        assert_eq!(Vec::from_iter(sender.own_files()), ["app.py", "setup.sh"]);
     }
+}
+
+#[test]
+fn work_that_has_only_the_digests_of_its_dropped_files_still_knows_them() {
+    let (mut player, _) = with_objects();
+    let without_names = |player: &Player| {
+        let mut json = as_json(player, Limits::FILE);
+        json["console"]["settings"].as_object_mut().unwrap().remove("own_files").unwrap();
+        open_file(&json)
+    };
+    assert_eq!(Vec::from_iter(without_names(&player).own_files()), ["photo.png"]);
+    type_lines(&mut player, &["echo > photo.png"]);
+    assert_eq!(without_names(&player).own_files().len(), 1);
+}
+
+#[test]
+fn a_script_takes_dropped_files_by_name_and_a_chosen_file_under_any_name() {
+    let config = |name: &str, stream: &str| {
+        let text = json!({ "name": stream, "subjects": [stream] }).to_string();
+        let Content::File(file) = Content::file(name, text) else { panic!("a file") };
+        file
+    };
+    let mut player = open_playground("empty");
+    let lines =
+        ["A", "B", "C"].map(|it| format!("nats stream add {it} --config streams/{it}.json"));
+    type_lines(&mut player, &[&lines.join("\n")]);
+    for file in [config("B.json", "B"), config("A.json", "A")] {
+        player.give_file(&file);
+        player.watch();
+    }
+    player.answer_with_file(&config("mine.json", "C"));
+    player.watch();
+    for name in ["A", "B", "C"] {
+        assert_eq!(player.world().stream(US, name).unwrap().subjects(), [name]);
+    }
+    assert_eq!(Vec::from_iter(player.own_files()), ["A.json", "B.json", "mine.json"]);
 }
 
 #[test]
@@ -155,7 +196,7 @@ fn a_file_beyond_the_limit_is_named_and_a_download_has_it() {
     type_lines(&mut player, &["nats object put b film.mp4"]);
     let omission = SaveError::Files { names: "film.mp4".to_owned(), fits_download: true };
     assert_eq!(Capture::new(&player, Limits::SAVED).unwrap().omission, Some(omission));
-    assert_contains(&shared(&player, true).1, "film.mp4");
+    assert_contains(&shared(&player).1, "film.mp4");
 
     let mut again = restored(&player);
     assert_contains(&again.view_model().notice.unwrap(), "film.mp4");
@@ -211,43 +252,4 @@ fn the_console_of_a_strangers_download_is_bounded_and_runs_nothing() {
 
     json["console"]["settings"]["client"] = "x".repeat(1_000_001).into();
     assert_contains(&SavedWork::from_file(&json.to_string()).unwrap_err(), "limit");
-}
-
-#[test]
-fn a_dropped_file_that_is_piped_into_a_command_is_in_a_link_only_on_request() {
-    let mut player = open_playground("empty");
-    let Content::File(file) = Content::file("key.txt", b"a secret\n".to_vec()) else {
-        panic!("a file")
-    };
-    player.give_file(&file);
-    let lines = [
-        "nats stream add S --subjects s --defaults",
-        "nats kv add b",
-        "cat key.txt | nats pub s",
-        "nats kv put b k < key.txt",
-    ];
-    type_lines(&mut player, &lines);
-    for (includes_dropped, payload) in [(false, "xxxxxxxxx"), (true, "a secret\n")] {
-        let (mut other, omissions) = shared(&player, includes_dropped);
-        for stream in ["S", "KV_b"] {
-            assert_eq!(store_of(other.world(), US, stream).get(1).unwrap().payload, payload);
-        }
-        assert_eq!(omissions.contains("piped"), !includes_dropped);
-        assert_eq!(other.view_model().notice, None);
-    }
-}
-
-#[test]
-fn what_a_program_did_with_a_dropped_file_is_in_a_link_only_on_request() {
-    let mut page = programs::fake::Page::new();
-    drop_file(&mut page.player, "key.txt", 9);
-    page.run_new("connect\norder\nprint key.txt");
-    for includes_dropped in [false, true] {
-        let (other, omissions) = shared(&page.player, includes_dropped);
-        let has_replies = other.playback.inputs().iter().any(|logged| logged.input.is_reply());
-        assert_eq!(has_replies, includes_dropped);
-        assert_eq!(omissions.contains("Your programs"), !includes_dropped, "{omissions}");
-        let (.., program) = other.world().programs().next().unwrap();
-        assert_contains(&program.fragments()[0].code, "print key.txt");
-    }
 }

@@ -447,9 +447,11 @@ impl Timeline {
         }
     }
 
-    /// Returns whether a file has content from the user's disk.
-    pub(super) fn is_dropped(&self, file: &File) -> bool {
-        self.branches.iter().any(|branch| branch.console.is_dropped(file))
+    /// Tells the consoles of all branches that a file has come from the user's disk.
+    pub(super) fn note_own_file(&mut self, name: &str) {
+        for branch in &mut self.branches {
+            branch.console.note_own_file(name);
+        }
     }
 
     /// Gives the consoles of all branches these settings and files.
