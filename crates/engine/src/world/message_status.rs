@@ -213,7 +213,9 @@ impl Statuses<'_> {
         }
         // A copy that was lost in a crash will be made again.
         let is_valid_copy = |copy: &&Placement| {
-            copy.removal.is_some() || store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
+            // A replica that outlives the deletion of its stream may never have had the copy.
+            copy.removal.as_ref().is_some_and(|it| it.cause != RemovalCause::StreamDeleted)
+                || store.get(copy.id.seq).is_some_and(|it| it.id() == copy.id)
         };
         // A publisher's retries are tracked as one message, but each try is copied or missed on its own.
         let is_retried = tracked.is_some_and(|it| {

@@ -29,7 +29,10 @@ pub struct CopyLog {
     pub since: HistoryPoint,
     /// The sequence at which the origin's first consumer for it began.
     pub start: Option<u64>,
-    /// The moment at which it learned that sequence.
+    /// True if it was configured to begin with the origin's first message: its stream was empty, and it uses
+    /// no consumer of the user's. If a limit makes the stream ask for a later start, it has missed the rest.
+    pub(super) wants_history: bool,
+    /// The moment at which it learned its `start`.
     started: HistoryPoint,
     /// The origin's sequence after which it continues.
     pub passed: u64,
@@ -166,7 +169,8 @@ impl CopyLog {
         let was_removed_by =
             |moment| placement.removal.as_ref().is_some_and(|it| it.moment <= moment);
         // The first consumer also begins after what was removed while the copy waited for it.
-        let is_before_start = self.start.is_some_and(|start| seq < start)
+        let is_before_start = !self.wants_history
+            && self.start.is_some_and(|start| seq < start)
             && placement.moment <= self.started
             && !was_removed_by(self.started);
         self.origin.as_ref().is_some_and(|origin| placement.stream.is_at(origin))

@@ -141,14 +141,19 @@ impl HarmIndex {
         }
         // Two copies that miss one message share its cell, so a mark that stays is set again.
         for mark in after {
-            if let Some((stream, seq)) = &mark.cell
-                && (!before.contains(mark) || mark.kind.count == Count::Missed)
-            {
-                self.marked(stream, mark.kind.count).seqs.insert(*seq..=*seq);
+            if !before.contains(mark) || mark.kind.count == Count::Missed {
+                self.mark_cell(mark);
             }
         }
         self.add_message(before, -1);
         self.add_message(after, 1);
+    }
+
+    /// Sets the cell of a mark, if it has one.
+    pub(super) fn mark_cell(&mut self, mark: &Mark) {
+        if let Some((stream, seq)) = &mark.cell {
+            self.marked(stream, mark.kind.count).seqs.insert(*seq..=*seq);
+        }
     }
 
     /// Adds `change` to the numbers of the streams in which a message has marks. It counts in the stream of
@@ -237,7 +242,7 @@ impl TrackedMessage {
         let mut add_work = |count, consumer: &ConsumerKey, seq, cause| {
             add(count, &consumer.stream, Some(seq), cause, Some(consumer));
         };
-        if let Some((first, second)) = self.second_finish() {
+        for (first, second) in self.second_finish_by_stream() {
             add_work(Count::DoneTwice, &second.consumer, second.seq, second.cause_after(first));
         }
         for given_up in self.unfinished_give_ups() {

@@ -1,7 +1,7 @@
 //! Notices when streams lose acknowledged messages, and names the fault. No event says so: a loss is found by
 //! a search of the replicas, which is repeated after each event that can change its result.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::kernel::{EventId, Span, Time};
@@ -11,7 +11,7 @@ use crate::world::{Event, EventKind, JetStreamId, Note, StreamView, World};
 
 use super::harm_log::{Eraser, HarmCause, HarmKind, Mark};
 use super::message_locations::{LostMessage, LostSearch};
-use super::messages::Messages;
+use super::messages::{MessageId, Messages};
 use super::placements::Placements;
 use super::{Count, StreamKey};
 
@@ -116,14 +116,7 @@ impl Losses {
                 let stranded = lost.iter().filter(|it| it.holder.is_some());
                 placements.set_stranded(key, &stranded.map(LostMessage::place).collect());
             }
-            for LostMessage { id, count, .. } in &lost {
-                // Only a message that still exists somewhere is left behind, and can be recovered.
-                if *count == Count::Lost
-                    && messages.get(*id).is_some_and(|it| it.left_behind.is_some())
-                {
-                    messages.update(*id, |message| message.left_behind = None);
-                }
-            }
+            flag_lost(messages, key, placements.at_risk(key, last_seq).map(|(_, id)| id), &lost);
             let is_in_memory = best.is_some_and(|it| it.stream.config().storage == Storage::Memory);
             record(messages, key, &lost, &self.cause(key.jetstream, is_in_memory, step));
         }
@@ -142,6 +135,30 @@ impl Losses {
         match faults[..] {
             [(by, event)] => HarmCause::Erased { by, event },
             _ => HarmCause::Unspecified,
+        }
+    }
+}
+
+/// Records which of a stream's messages at risk count as lost, and so neither as missed nor as left behind.
+fn flag_lost(
+    messages: &mut Messages,
+    stream: &StreamKey,
+    at_risk: impl Iterator<Item = MessageId>,
+    lost: &[LostMessage],
+) {
+    let nowhere: BTreeSet<MessageId> =
+        lost.iter().filter(|it| it.count == Count::Lost).map(|it| it.id).collect();
+    for id in at_risk {
+        let Some(message) = messages.get(id) else { continue };
+        let is_lost = nowhere.contains(&id);
+        let first = message.originals().next().or(message.placements.first());
+        if first.is_some_and(|it| it.stream == *stream)
+            && (message.is_lost != is_lost || (is_lost && message.left_behind.is_some()))
+        {
+            messages.update(id, |message| {
+                message.is_lost = is_lost;
+                message.left_behind.take_if(|_| is_lost);
+            });
         }
     }
 }

@@ -267,6 +267,8 @@ pub struct TrackedMessage {
     pub missed: Vec<MissedCopy>,
     /// True if a client has answered a delivery with a term.
     pub is_terminated: bool,
+    /// True if the last search has found it in no stream, so that it counts as lost.
+    pub(super) is_lost: bool,
 }
 
 /// For each count, the number of its messages, including those that are forgotten.
@@ -387,6 +389,7 @@ impl TrackedMessage {
     /// Returns its harmful misses, except for a removal or a loss that counts under another kind.
     pub fn counted_misses(&self) -> impl Iterator<Item = &MissedCopy> {
         self.harmful_misses().filter(|missed| match missed.why {
+            _ if self.is_lost => false,
             Miss::Removed => {
                 let mut counted = self.unread_placements().chain(self.undone_placement());
                 !counted.any(|it| it.id == missed.id && it.stream == missed.origin)
@@ -518,6 +521,15 @@ impl Messages {
         add_to_totals(&mut self.totals, message, 1);
         if message.second_placement().is_some() {
             self.stored_twice.insert(id, ());
+        }
+    }
+
+    /// Marks a message's cell again, after an earlier message with its sequence has withdrawn its own marks.
+    pub(super) fn mark_again(&mut self, id: MessageId, cell: &(StreamKey, u64)) {
+        let mut marks = self.get(id).map(TrackedMessage::marks).unwrap_or_default();
+        marks.retain(|mark| mark.cell.as_ref() == Some(cell));
+        for mark in &marks {
+            self.harm.mark_cell(mark);
         }
     }
 

@@ -19,7 +19,7 @@ use crate::server::Note as ServerNote;
 use crate::world::{Event, EventKind, Note, World};
 
 use super::message_locations::{is_on_a_replica, replicas, replicas_at, unapplied_commands};
-use super::messages::{MessageId, Messages};
+use super::messages::{MessageId, Messages, digest};
 use super::placements::Placements;
 use super::stream_logs::StreamLogs;
 use super::transit::Transit;
@@ -340,7 +340,7 @@ impl Judge<'_> {
         if !has_passed && (is_in_origin || is_carried || may_be_queued) {
             return None;
         }
-        if self.is_in_log(log, placement) || self.is_fetched_again(placement, message) {
+        if self.is_in_log(log, placement, message) || self.is_fetched_again(placement, message) {
             return None;
         }
         if has_passed && log.knew_id_of(*id) {
@@ -381,11 +381,19 @@ impl Judge<'_> {
     }
 
     /// Returns whether the Raft log of the copy has a message from this place that is not applied yet.
-    fn is_in_log(&self, log: &CopyLog, placement: &Placement) -> bool {
+    fn is_in_log(&self, log: &CopyLog, placement: &Placement, message: &TrackedMessage) -> bool {
+        // The header names only a sequence, which the origin or a later stream of its name may have reused.
+        // Otherwise the payload is not compared, because a counter stores its own total.
+        let is_reused = || {
+            let (origin, seq) = (placement.stream.address(), placement.id.seq);
+            self.placements.at_address_within(&origin, seq..=seq).nth(1).is_some()
+        };
         let is_sourced = |publication: &Publication| {
             let header = publication.message.header("Nats-Stream-Source");
             header.and_then(parse_source_header).is_some_and(|(source, position)| {
-                position.seq == placement.id.seq && source == source_id(&log.source)
+                position.seq == placement.id.seq
+                    && source == source_id(&log.source)
+                    && (!is_reused() || digest(&[&publication.message.payload]) == message.payload)
             })
         };
         replicas(self.world, self.copy).any(|hosted| {

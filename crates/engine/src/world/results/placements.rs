@@ -202,6 +202,7 @@ impl Placements {
         self.forget_later(messages, &new);
         self.point_to(id, &new);
         messages.harm.clear(&new.stream, seq);
+        let mut given_up = Vec::new();
         messages.update(id, |message| {
             // A stream that has lost a message, and stores it again, has it only once. The same holds if it
             // has removed the message and gets it back from a copy, or takes the place of a deleted stream.
@@ -215,13 +216,21 @@ impl Placements {
                     || self.is_replaced(old)
                     || (old.removal.is_some() && !old.is_copy() && new.is_copy())
             });
-            message.earlier_placements.extend(replaced);
+            for old in replaced {
+                given_up.push((old.stream.clone(), old.id.seq));
+                message.earlier_placements.push(old);
+            }
             // To create a copy again is a repair.
             message.left_behind.take_if(|lacking| lacking.promoted.shares_address(&new.stream));
             message.missed.retain(|missed| !missed.copy.shares_address(&new.stream));
             message.placements.reserve_exact(1);
             message.placements.push(new);
         });
+        for cell in &given_up {
+            if let Some((_, owner)) = self.latest(&cell.0, cell.1, Time::MAX) {
+                messages.mark_again(owner, cell);
+            }
+        }
         is_reused
     }
 

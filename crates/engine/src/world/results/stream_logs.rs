@@ -198,6 +198,7 @@ impl StreamLogs {
             if log.copy(source).is_none() {
                 let is_mirror = config.mirror.is_some();
                 let mut copy = CopyLog::new(source.clone(), is_mirror, HistoryPoint::now(world));
+                copy.wants_history = stream.store().last_seq() == 0 && source.consumer.is_none();
                 copy.find_origin(world, key);
                 copy.read_losses(world, messages, placements);
                 log.copies.push(copy);
