@@ -150,7 +150,7 @@ fn every_world_that_grows_survives_its_faults() {
     let grown = run_all(&seeds, begin, |storm| {
         storm.run()?;
         let world = &storm.cluster.world;
-        recount::check(world, recount::PossibleLoss::Forbidden);
+        recount::check_harmless(world);
         for (id, _, server) in world.servers() {
             let voters = server
                 .meta()

@@ -5,6 +5,7 @@
 //! Every world follows from its seed. `cargo xtask search swarm` runs any number of them; a
 //! seed that fails is printed, with the command that runs it again. The other modules have their own plans
 //! for a [`Storm`]: super-clusters, changing replicas, mirrors, a consumer, writers of a bucket, deadlines.
+//! [`recount`] checks the counts of *Results* in these worlds, and in the designs of [`counts`].
 #![allow(
     clippy::unwrap_used,
     clippy::indexing_slicing,
@@ -16,6 +17,7 @@ mod buckets;
 #[path = "../scenarios/cluster/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "the scenarios need more of it")]
 mod cluster;
+mod counts;
 mod deadlines;
 mod fault_counts;
 mod faults;
@@ -41,7 +43,7 @@ use std::collections::BTreeMap;
 use cluster::{APP, Cluster};
 use fault_counts::KINDS;
 use plan::Plan;
-use recount::Recount;
+use recount::{Case, Coverage, Recount};
 use seeds::{run_all, seeds};
 use storm::Storm;
 use windtunnel_engine::kernel::Span;
@@ -61,8 +63,7 @@ const SEEDS: u64 = 50;
 /// 1225058: a late flow control response acknowledged messages that a restarted consumer had not delivered,
 /// and they stayed in the work queue.
 /// 1233467: an idle source lives on the heartbeats of a second consumer, which the check did not allow.
-/// 830301: publishes that left together after a reconnect counted as acknowledged after their timeout.
-const REGRESSION_SEEDS: &[u64] = &[718, 71, 95, 1_225_058, 1_233_467, 830_301];
+const REGRESSION_SEEDS: &[u64] = &[718, 71, 95, 1_225_058, 1_233_467];
 
 /// The number of worlds with unrestrained faults that the test command runs.
 const UNRESTRAINED_SEEDS: u64 = 50;
@@ -79,19 +80,15 @@ fn every_world_recovers_from_anything() {
     let checked =
         run_all(&seeds(0..UNRESTRAINED_SEEDS, UNRESTRAINED_REGRESSION_SEEDS), begin, |storm| {
             storm.run_unrestrained()?;
-            // Publishes that are still under way get their answers.
-            storm.cluster.world.run_idle(Span::secs(30));
-            Ok((
-                recount::check(&storm.cluster.world, recount::PossibleLoss::Allowed),
-                std::mem::take(&mut storm.reasons),
-            ))
+            let coverage = recount::check(&storm.cluster.world).coverage(&[Case::Outage]);
+            Ok((coverage, std::mem::take(&mut storm.reasons)))
         });
     let (recounts, reasons): (Vec<_>, Vec<_>) = checked.into_iter().unzip();
     reasons::assert_explained(
         &reasons,
         &["Waiting", "AckPending", "Acknowledged", "Copied", "Missed"],
     );
-    recount::assert_occurred(&recounts, &[Count::Lost]);
+    Coverage::assert_reached(&recounts, &[Count::Lost], &[Case::Outage]);
 }
 
 #[test]
@@ -99,12 +96,12 @@ fn every_world_of_the_swarm_survives_its_faults() {
     let seeds = seeds(0..SEEDS, REGRESSION_SEEDS);
     let sums = run_all(&seeds, begin, |storm| {
         storm.run()?;
-        let recount = recount::check(&storm.cluster.world, recount::PossibleLoss::Forbidden);
+        let recount = recount::check_harmless(&storm.cluster.world).coverage(&[Case::Outage]);
         Ok((storm.acknowledged(), storm.tasks.count(), storm.faults.times.clone(), recount))
     });
     let (acknowledged, answered, times, recounts): (Vec<_>, Vec<_>, Vec<_>, Vec<_>) =
         sums.into_iter().collect();
-    recount::assert_occurred(
+    Coverage::assert_reached(
         &recounts,
         &[
             Count::Rejected,
@@ -113,6 +110,7 @@ fn every_world_of_the_swarm_survives_its_faults() {
             Count::DeliveredAgain,
             Count::DoneTwice,
         ],
+        &[Case::Outage],
     );
     let count = seeds.len();
     let acknowledged: usize = acknowledged.iter().sum();
@@ -184,13 +182,10 @@ fn results_that_miss_a_message_are_found() {
     let before = storm.cluster.world.results();
     storm.load();
     storm.settle().unwrap();
-    let recount = Recount::new(&storm.cluster.world, recount::PossibleLoss::Forbidden);
-    assert_eq!(recount.differences(&storm.cluster.world.results()), [""; 0]);
-    assert!(
-        recount
-            .differences(&before)
-            .contains(&"1-1 is Acknowledged only in the recount".to_owned())
-    );
+    let recount = Recount::new(&storm.cluster.world);
+    assert_eq!(recount.differences(&recount.settled.results()), [""; 0]);
+    let differences = recount.differences(&before);
+    assert!(differences.iter().any(|it| it.starts_with("Acknowledged has 1-1 0 times")));
 }
 
 #[test]

@@ -1,16 +1,17 @@
 //! Random edits of a stream, power cuts and failovers under load. Each number that the page shows for a
-//! publisher or a stream must be that of *Results*, and that of a recount from the calls and the stores.
+//! publisher or a stream must be that of *Results*, and that of the recount.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use windtunnel_console::Session;
-use windtunnel_engine::client::{self, Call, CallOutcome};
 use windtunnel_engine::kernel::{Rng, Span};
 use windtunnel_engine::world::results::Count;
-use windtunnel_engine::world::{ClusterId, EventKind, Note, Topology, World};
+use windtunnel_engine::world::{Topology, World};
 use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_query::Entity;
 use windtunnel_testing::{seeds, worlds};
+
+use crate::recount;
 
 const SEEDS: u64 = 12;
 /// The number of changes in each world.
@@ -70,36 +71,6 @@ fn play(seed: u64) -> World {
     world
 }
 
-/// Returns the payload of each publish, and whether its call has ended with an ack.
-fn calls(world: &World) -> BTreeMap<String, bool> {
-    let mut open_calls = BTreeMap::new();
-    let mut is_acked_by_payload = BTreeMap::new();
-    for event in world.sim().trace().iter().filter(|it| world.name(it.place) == "shop") {
-        match &event.kind {
-            EventKind::Note(Note::Client(client::Note::OpStarted { op, call })) => {
-                if let Call::JsPublish { message, .. } = &**call {
-                    open_calls.insert(*op, message.text.clone());
-                    is_acked_by_payload.insert(message.text.clone(), false);
-                }
-            }
-            EventKind::Note(Note::Client(client::Note::OpEnded { op, outcome })) => {
-                let is_acked =
-                    matches!(**outcome, CallOutcome::Acked { .. }) && outcome.error().is_none();
-                is_acked_by_payload
-                    .extend(open_calls.remove(op).map(|payload| (payload, is_acked)));
-            }
-            _ => {}
-        }
-    }
-    is_acked_by_payload
-}
-
-/// Returns the payloads that a client can read from a stream. A diverged follower may hold others.
-fn payloads(world: &World, cluster: ClusterId, name: &str) -> BTreeSet<String> {
-    let messages = world.stream(cluster, name).unwrap().best().unwrap().stream.store().iter_from(0);
-    messages.map(|message| String::from_utf8_lossy(&message.payload).into_owned()).collect()
-}
-
 /// Returns the number at the beginning of a text; 0 if there is none.
 fn number(text: &str) -> u64 {
     text.split(' ').next().and_then(|word| word.replace(',', "").parse().ok()).unwrap_or(0)
@@ -116,21 +87,10 @@ fn inspector_stage_and_results_agree_with_a_recount() {
             assert_eq!(results.count(count), other, "seed {seed}: {count:?} in {place}")
         };
 
-        let calls = calls(&world);
-        let acked = calls.iter().filter(|(_, is_acked)| **is_acked).map(|(payload, _)| payload);
-        let origin = payloads(&world, ClusterId(0), "ORDERS");
-        let copy = payloads(&world, ClusterId(1), "COPY");
-        let uncopied = acked.clone().filter(|it| !copy.contains(*it));
-        assert_count(Count::Published, calls.len() as u64, "the recount");
-        assert_count(Count::Acknowledged, acked.count() as u64, "the recount");
-        assert_count(
-            Count::Lost,
-            uncopied.clone().filter(|it| !origin.contains(*it)).count() as u64,
-            "the recount",
-        );
-        let only_in_origin = uncopied.filter(|it| origin.contains(*it));
-        let left_behind = if results.has_promotion { only_in_origin.count() } else { 0 };
-        assert_count(Count::LeftBehind, left_behind as u64, "the recount");
+        let recount = recount::check(&world);
+        for count in [Count::Published, Count::Acknowledged, Count::Lost, Count::LeftBehind] {
+            assert_count(count, recount.payloads(count).len() as u64, "the recount");
+        }
 
         let mut player = Player::new(world.clone());
         player.dispatch(PlayerCommand::Select(world.process("shop").map(Entity::App)));

@@ -1,5 +1,5 @@
-//! Runs one storm for each of many seeds, on all cores. A seed that fails is printed, with the command that
-//! runs it again.
+//! Runs one storm or script for each of many seeds, on all cores. A seed that fails is printed, with the
+//! command that runs it again.
 
 use std::fmt::Display;
 use std::ops::Range;
@@ -11,6 +11,24 @@ use windtunnel_testing::seeds::{are_default, chosen_or, command_prefix};
 
 use crate::storm::Storm;
 
+/// A run that can say what was done to its world.
+pub(crate) trait Logged {
+    /// Returns its world in a few words.
+    fn about(&self) -> &str;
+    /// Returns its inputs, one on each line.
+    fn log(&self) -> &str;
+}
+
+impl<S: AsRef<Storm>> Logged for S {
+    fn about(&self) -> &str {
+        &self.as_ref().plan.about
+    }
+
+    fn log(&self) -> &str {
+        &self.as_ref().log
+    }
+}
+
 /// Returns the seeds of a search, or else the usual ones and those that once found a defect.
 pub(crate) fn seeds(usual: Range<u64>, regression_seeds: &[u64]) -> Vec<u64> {
     let regression_seeds = if are_default() { regression_seeds } else { &[] };
@@ -18,7 +36,7 @@ pub(crate) fn seeds(usual: Range<u64>, regression_seeds: &[u64]) -> Vec<u64> {
 }
 
 /// Runs a storm for each seed and returns the results. A storm that fails fails the test.
-pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
+pub(crate) fn run_all<S: Logged, T: Send>(
     seeds: &[u64],
     begin: impl Fn(u64) -> S + Sync,
     run: impl Fn(&mut S) -> Result<T, Violation> + Sync,
@@ -46,7 +64,7 @@ pub(crate) fn run_all<S: AsRef<Storm>, T: Send>(
 }
 
 /// Runs the storm of one seed, and prints its log if it is the only one.
-fn run_one<S: AsRef<Storm>, T>(
+fn run_one<S: Logged, T>(
     seed: u64,
     is_only_seed: bool,
     begin: impl Fn(u64) -> S,
@@ -62,10 +80,10 @@ fn run_one<S: AsRef<Storm>, T>(
             Err(text.unwrap_or("it panicked").to_owned())
         }
     };
-    let about = storm.as_ref().map_or("world", |storm| &storm.as_ref().plan.about);
+    let about = storm.as_ref().map_or("world", Logged::about);
     if let (Some(storm), true) = (&storm, is_only_seed) {
         let why: &dyn Display = result.as_ref().err().map_or(&"it is well", |why| why);
-        eprintln!("{}seed {seed}, a {about}: {why}", storm.as_ref().log);
+        eprintln!("{}seed {seed}, a {about}: {why}", storm.log());
     }
     // A failure is printed at once, because a long search may be interrupted.
     result

@@ -106,8 +106,13 @@ const SEARCHES: &[Search] = &[
     },
     Search {
         name: "counts",
-        about: "Results agrees with a recount",
-        program: Program::Tests { target: ALL, filter: "the_counts_add_up_for_many" },
+        about: "Results agrees with a recount, whatever the streams of a random design are named",
+        program: Program::Tests { target: SWARM, filter: "counts::random::" },
+    },
+    Search {
+        name: "misses",
+        about: "the page agrees with Results after random changes of streams, and a miss is final",
+        program: Program::Tests { target: ALL, filter: "the_page_agrees_with_the_counts_for_many" },
     },
     Search {
         name: "future",

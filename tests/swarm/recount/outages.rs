@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_engine::client::{self, Call};
 use windtunnel_engine::kernel::{EventId, ProcId, Span, Time};
 use windtunnel_engine::nats::protocol::{ClientOp, ServerOp};
+use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{self, Frame};
+use windtunnel_engine::world::results::{Downtime, Results};
 use windtunnel_engine::world::{EventKind, Note, World};
 
 /// The time after which a client gives up a publish.
@@ -14,7 +16,7 @@ const TIMEOUT: Span = Span::secs(5);
 const MAX_PAUSE: Span = Span::secs(10);
 
 /// A client, a stream, and the beginning and the end of an outage.
-pub(super) type Outage = (String, String, Time, Time);
+type Outage = (String, String, Time, Time);
 
 /// A publish, until its client stopped waiting for an answer, or for a connection to send it.
 struct Attempt {
@@ -33,9 +35,54 @@ impl Attempt {
     }
 }
 
+/// Returns the differences from the results, in words. The results list only the longest outages.
+pub(super) fn differences(world: &World, results: &Results) -> Vec<String> {
+    let (streams, outages) = of_lasting_streams(world);
+    let periods = results.periods(Downtime::FailedPublishes);
+    let mut listed: Vec<Outage> = Vec::new();
+    for period in periods {
+        if let Some(stream) = period.stream.as_ref().and_then(|it| streams.get(&*it.name)) {
+            listed.push((period.name().to_owned(), stream.clone(), period.from.at, period.to));
+        }
+    }
+    let shortest = periods.last().map_or(Span::ZERO, |it| it.length());
+    let long = outages.iter().filter(|(.., from, to)| to.since(*from) > shortest);
+    let missed = long.filter(|it| !listed.contains(it)).map(|it| (it, "the recount"));
+    let extra = listed.iter().filter(|it| !outages.contains(it)).map(|it| (it, "the results"));
+    missed.chain(extra).map(|(it, only)| format!("{it:?} is an outage only in {only}")).collect()
+}
+
+pub(super) fn has_outage(world: &World) -> bool {
+    !of_lasting_streams(world).1.is_empty()
+}
+
+/// Returns the streams of a world's setup that were never deleted, and their outages.
+fn of_lasting_streams(world: &World) -> (BTreeSet<String>, Vec<Outage>) {
+    let initial_world = World::new(world.topology().clone()).unwrap();
+    let views = initial_world.streams();
+    let mut lasting: BTreeSet<String> = views.iter().map(|view| view.name.to_string()).collect();
+    for event in world.sim().trace().iter() {
+        if let EventKind::Note(Note::Server(server::Note::StreamDeleted { stream, .. })) =
+            &event.kind
+        {
+            lasting.remove(&**stream);
+        }
+    }
+    // Several clusters can have a stream for a subject; a client publishes to that of its own.
+    let stream_of = |client, subject: &str, deleted: &BTreeSet<String>| {
+        let takers = views.iter().filter(|view| {
+            !deleted.contains(&**view.name) && view.subjects().iter().any(|it| matches(it, subject))
+        });
+        let nearest = takers.min_by_key(|view| Some(view.cluster) != world.cluster_of(client))?;
+        lasting.get(&**nearest.name).cloned()
+    };
+    let outages = outages(world, stream_of);
+    (lasting, outages)
+}
+
 /// Returns the outages of a world, for the subjects of which `stream_of` knows the stream. It gets the
 /// streams that were deleted before the publish.
-pub(super) fn outages(
+fn outages(
     world: &World,
     stream_of: impl Fn(ProcId, &str, &BTreeSet<String>) -> Option<String>,
 ) -> Vec<Outage> {

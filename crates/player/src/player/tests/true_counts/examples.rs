@@ -3,9 +3,6 @@
 use super::*;
 
 fn check(world: &World) {
-    let mut recount = Recount::default();
-    recount.read(world);
-    Comparison::new(world, &recount).check().unwrap();
     check_page(&mut Player::new(world.clone())).unwrap();
 }
 

@@ -1,18 +1,16 @@
-//! The counts add up: after random controls, faults and changed limits in a playground or a talk,
-//! the results agree with a recount that does not use them, and the page agrees with the results.
+//! After random controls, faults and changed limits in a playground or a talk, the page agrees with the
+//! results, and a miss is final. `tests/swarm` holds the results themselves against a recount.
 //!
-//! `cargo xtask search counts` tries other seeds.
+//! `cargo xtask search misses` tries other seeds.
 
-mod checks;
 mod examples;
-mod publishes;
-mod recount;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_console::console_for;
 use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
+use windtunnel_engine::world::results::{HistoryPoint, StreamKey};
 use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_query::copies::feed::{Feed, FeedState};
 
@@ -21,8 +19,6 @@ use super::random_controls::Visitor;
 use super::rest::random_fault;
 use super::true_picture::check_cells_and_badges;
 use super::*;
-use checks::Comparison;
-use recount::Recount;
 
 /// The most things that a visitor does.
 const MAX_ACTIONS: usize = 22;
@@ -66,12 +62,11 @@ impl Talks {
     }
 }
 
-/// A visitor whose world is counted again after each action.
+/// A visitor whose world is checked after each action.
 struct Visit {
     visitor: Visitor,
     has_controls: bool,
     rng: Rng,
-    recount: Recount,
     /// The counts that were not zero at some time.
     seen: BTreeSet<Count>,
 }
@@ -97,7 +92,7 @@ impl Visit {
             visitor.log = vec![format!("stop {stop} of {file} with seed {seed}")];
         }
         visitor.player.dispatch(PlayerCommand::SetPace(Pace::Clock { factor: 1.0 }));
-        Self { visitor, has_controls, rng, recount: Recount::default(), seen: BTreeSet::new() }
+        Self { visitor, has_controls, rng, seen: BTreeSet::new() }
     }
 
     /// Fills in a line for a random stream. An origin is chosen more often, because copies depend on it.
@@ -144,42 +139,48 @@ impl Visit {
         visitor.player.complete(PlayerCommand::SeekTime(visitor.player.world().now() + pause));
     }
 
-    /// Checks a world, and returns its misses.
-    fn check(&mut self, world: &World) -> Result<BTreeSet<checks::UncopiedMessage>, String> {
-        self.recount.read(world);
-        let comparison = Comparison::new(world, &self.recount);
-        comparison.check()?;
-        self.seen.extend(Count::ALL.into_iter().filter(|it| comparison.results.count(*it) > 0));
-        Ok(comparison.final_misses())
+    /// Checks that each message has exactly one outcome, and notes the counts that are not zero.
+    fn check_outcomes(&mut self) -> Result<(), String> {
+        let results = self.visitor.player.world().results();
+        self.seen.extend(Count::ALL.into_iter().filter(|it| results.count(*it) > 0));
+        let outcomes: u64 = Count::OUTCOMES.into_iter().map(|it| results.count(it)).sum();
+        let published = results.count(Count::Published);
+        if outcomes != published {
+            return Err(format!("{published} are published, but {outcomes} have an outcome"));
+        }
+        Ok(())
     }
 
     fn run(&mut self) -> Result<(), String> {
-        let mut world = self.visitor.player.world().clone();
-        let mut misses = self.check(&world)?;
         for action in 0..MAX_ACTIONS - self.visitor.below(MAX_ACTIONS / 2) {
             let needs_copy = action == 0
                 || self.visitor.log.iter().nth_back(1).is_some_and(|it| it.ends_with("-COPY -f"));
             let line = if needs_copy { self.stream_line(ADD_COPY) } else { self.choose_line() };
             self.act(line);
-            world = self.visitor.player.world().clone();
-            misses = self.check(&world)?;
+            self.check_outcomes()?;
         }
         check_page(&mut self.visitor.player)?;
 
         self.visitor.log.push("heal a clone".to_owned());
-        let known_places = self.recount.places.len();
+        let mut world = self.visitor.player.world().clone();
+        let misses = final_misses(&world);
         recover(&mut world);
-        let later_misses = self.check(&world)?;
-        for place in &self.recount.places[known_places..] {
-            if misses.contains(&(place.message, place.stream.clone())) {
-                return Err(format!("a missed message has arrived: {place:?}"));
-            }
-        }
-        if let Some(miss) = misses.difference(&later_misses).next() {
+        if let Some(miss) = misses.difference(&final_misses(&world)).next() {
             return Err(format!("{miss:?} is no longer missed"));
         }
         check_page(&mut Player::new(world))
     }
+}
+
+/// Returns each miss as the moment of its publish and the stream that lacks the message. A message without an
+/// ack is left out, because its publisher may try again.
+fn final_misses(world: &World) -> BTreeSet<(HistoryPoint, StreamKey)> {
+    let mut misses = BTreeSet::new();
+    for entry in world.results().entries(Count::Acknowledged) {
+        let message = entry.message;
+        misses.extend(message.missed.iter().map(|it| (message.published, it.copy.clone())));
+    }
+    misses
 }
 
 /// Ends all faults, and lets time pass until all mirrors and sources have caught up, if they can.
@@ -205,9 +206,8 @@ fn check_page(player: &mut Player) -> Result<(), String> {
     check_cells_and_badges(&world, &stage)?;
     let results = world.results();
     for copy in world.streams() {
-        let created = copy.best().unwrap().stream.created();
         let mut misses = results.entries(Count::Missed).flat_map(|it| &it.message.missed);
-        if !misses.any(|it| it.copy == copy.key() && it.moment.at >= created) {
+        if !misses.any(|it| it.copy == copy.key()) {
             continue;
         }
         let entity = Entity::Stream { cluster: copy.cluster, name: copy.name.clone() };
@@ -247,28 +247,13 @@ fn visit_all(seeds: Range<u64>) -> BTreeSet<Count> {
 }
 
 #[test]
-fn the_counts_add_up() {
+fn the_page_agrees_with_the_counts() {
     assert!(visit_all(0..8).contains(&Count::Missed));
 }
 
 #[test]
-fn a_message_in_the_backlog_of_a_frozen_replica_is_not_missed() {
-    visit_all(3621..3622);
-}
-
-#[test]
-fn a_message_is_missed_although_it_is_on_a_link_to_a_dead_server() {
-    visit_all(30_497..30_498);
-}
-
-#[test]
-fn a_message_is_missed_although_the_mirror_has_another_of_the_same_instant() {
-    visit_all(30_748..30_749);
-}
-
-#[test]
 #[ignore = "a sweep: run it with --ignored"]
-fn the_counts_add_up_for_many_more_visitors() {
+fn the_page_agrees_with_the_counts_for_many_more_visitors() {
     let seen = visit_all(seeds::chosen_or(8..60));
     if seeds::are_default() {
         // To agree on zero proves little.

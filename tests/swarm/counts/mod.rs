@@ -1,0 +1,8 @@
+//! Holds the counts of *Results* against [the recount](crate::recount), in random designs and in scripts.
+
+mod designs;
+mod identities;
+mod misses;
+mod random;
+mod script;
+mod timeouts;
