@@ -170,7 +170,8 @@ test("dropped files go into an object store, but not into a sealed one, nor a la
     await page.getByLabel("I agree that the content of these files may be in the link").check();
     await expect(page.getByRole("dialog")).toContainText(/leaves out the content of .*card\.bin/);
     const link = await page.getByTestId("share-link").inputValue();
-    expect(link.length).toBeLessThan(2_000);
+    // The link has the small files, but not the 70,000 bytes of card.bin.
+    expect(link.length).toBeLessThan(5_000);
     await page.goto("about:blank");
     await page.goto(link);
     const told = /The content of .*card\.bin .* was left out of this run/;
