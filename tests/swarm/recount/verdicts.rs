@@ -51,17 +51,40 @@ pub(super) struct Fate<'a> {
     recount: &'a Recount,
     message: MessageIndex,
     outcome: Option<Count>,
+    /// The stream that has stored it first.
+    home: Option<StreamIndex>,
+    /// Its entries, without those that a later one has replaced.
     entries: Vec<&'a Entry>,
     steps: Vec<&'a Step>,
 }
 
+/// Returns whether a new entry of a message takes the place of an old one: the stream has gone back to before
+/// the old one, or has been created again while it had the old one.
+fn replaces(recount: &Recount, new: &Entry, old: &Entry) -> bool {
+    if new.stream == old.stream {
+        return recount.journal.entries.iter().any(|it| {
+            let is_between = old.stored < it.stored && it.stored <= new.stored;
+            it.stream == old.stream && is_between && it.seq <= old.seq
+        });
+    }
+    let [later, earlier] = [new, old].map(|it| &recount.assets.streams[it.stream]);
+    new.stream > old.stream
+        && (later.jetstream, &later.config.name) == (earlier.jetstream, &earlier.config.name)
+        && old.removal.is_none_or(|(_, reason)| reason == Reason::StreamDeleted)
+}
+
 impl<'a> Fate<'a> {
     pub(super) fn new(recount: &'a Recount, message: MessageIndex) -> Self {
+        let all: Vec<&Entry> =
+            recount.journal.entries.iter().filter(|it| it.message == message).collect();
+        let mut entries = all.clone();
+        entries.retain(|old| !all.iter().any(|new| replaces(recount, new, old)));
         Self {
             recount,
             message,
             outcome: recount.publishes.outcome(message),
-            entries: recount.journal.entries.iter().filter(|it| it.message == message).collect(),
+            home: all.first().map(|it| it.stream),
+            entries,
             steps: recount.steps.iter().filter(|it| it.message == message).collect(),
         }
     }
@@ -75,7 +98,7 @@ impl<'a> Fate<'a> {
             |wanted| self.outcome.map_or(Verdict::Undecided, |it| (it == wanted).into());
         let if_acknowledged =
             |is_counted: bool| has_outcome(Count::Acknowledged).min(is_counted.into());
-        let home = self.entries.first().map(|it| it.stream);
+        let home = self.home;
         let is_gone_from_home = home.is_some_and(|home| !self.is_accounted_for(home));
         let is_readable = self.recount.readings.keys().any(|it| self.is_readable(*it));
         match count {
@@ -123,7 +146,7 @@ impl<'a> Fate<'a> {
             Count::RemovedUnread => Verdict::any(entries.map(|it| self.is_removed_unread(it))),
             Count::Undone => Verdict::any(entries.map(|it| self.is_undone(it))),
             Count::Missed => Verdict::any(self.entries.iter().map(|it| self.is_missed(it, stream))),
-            Count::StoredTwice => self.is_stored_twice(stream).into(),
+            Count::StoredTwice => (entries.count() > 1).into(),
             Count::DoneTwice => Verdict::any(consumers.map(|it| self.is_done_twice(it))),
             Count::GivenUp => Verdict::any(consumers.map(|it| self.is_given_up(it))),
             _ => panic!("the recount has no rule for {count:?}"),
@@ -157,18 +180,6 @@ impl<'a> Fate<'a> {
             (from..to).contains(event)
                 && *jetstream == stream.jetstream
                 && (*loss != Loss::Memory || stream.config.storage == Storage::Memory)
-        })
-    }
-
-    /// A stream that has gone back to before an entry has lost it, and its next entry is no second one.
-    fn is_stored_twice(&self, stream: StreamIndex) -> bool {
-        let own: Vec<&Entry> = self.entries_in(stream).collect();
-        let Some((last, earlier)) = own.split_last() else { return false };
-        earlier.iter().any(|first| {
-            !self.recount.journal.entries.iter().any(|it| {
-                let is_between = first.stored < it.stored && it.stored <= last.stored;
-                it.stream == stream && is_between && it.seq <= first.seq
-            })
         })
     }
 
@@ -228,7 +239,7 @@ impl<'a> Fate<'a> {
             .steps
             .iter()
             .any(|it| matches!(it.kind, StepKind::Finished | StepKind::Terminated));
-        let mut copies = self.entries.iter().filter(|it| it.stream != self.entries[0].stream);
+        let mut copies = self.entries.iter().filter(|it| Some(it.stream) != self.home);
         let unread = self.is_removed_unread(entry);
         if assets.streams[entry.stream].config.retention != Retention::WorkQueue
             || is_answered
@@ -276,7 +287,7 @@ impl<'a> Fate<'a> {
         let mut origins = self.entries.iter().filter(|it| self.recount.wants(copy, it));
         // An origin that has lost its own copy has the miss, and its copies may still be waiting for it.
         let has_lost_copy =
-            |it: &&Entry| it.stream != self.entries[0].stream && !self.is_accounted_for(it.stream);
+            |it: &&Entry| Some(it.stream) != self.home && !self.is_accounted_for(it.stream);
         let may_be_waiting = origins.clone().any(has_lost_copy)
             || (!reading.is_caught_up && origins.any(|it| self.is_readable(it.stream)));
         Verdict::yes_if_certain(has_no_other_count && !may_be_waiting)
