@@ -113,6 +113,8 @@ pub enum MarkState {
     FilteredOut,
     /// The consumer began after it.
     BeforeStart,
+    /// The consumer began before it, but takes only the last message of each subject.
+    NotLast,
     /// The consumer will not deliver it, and the details are not known.
     Passed,
 }
@@ -158,6 +160,7 @@ impl MarkState {
             Self::Terminated => (state::TERMINATED, "term", "×", Tone::Deliver, Filled),
             Self::FilteredOut => (state::FILTERED_OUT, "filtered", "–", Tone::Faint, Skipped),
             Self::BeforeStart => (state::BEFORE_START, "earlier", "·", Tone::Faint, Skipped),
+            Self::NotLast => (state::NOT_LAST, "not last", "·", Tone::Faint, Skipped),
             Self::Passed => (state::PASSED, state::PASSED, "›", Tone::Muted, Skipped),
             Self::GivenUp => (Count::GivenUp.state(), "max deliver", "!", Tone::Fault, Filled),
             Self::Missed => (state::MISSED, state::MISSED, "!", Tone::Fault, Filled),

@@ -54,6 +54,24 @@ fn can_follow_error(request: &Request) -> bool {
     }
 }
 
+/// Returns the write that a stream has rejected, if only cleaning up, lookups and the rest of an upload have
+/// followed it. `requests` are those of one call, the latest first.
+fn last_rejected_write<'a>(requests: impl Iterator<Item = &'a Request>) -> Option<&'a Request> {
+    for request in requests {
+        if matches!(request.reason, Some(OutcomeReason::Rejected { .. })) {
+            return Some(request);
+        }
+        let is_of_upload = matches!(
+            SubjectKind::parse(&request.message.subject),
+            Some(SubjectKind::Chunk { .. } | SubjectKind::Meta { .. })
+        );
+        if !is_of_upload && !can_follow_error(request) {
+            break;
+        }
+    }
+    None
+}
+
 impl Facts {
     /// Records the failure of a call that has just ended, if it has one. The fragment of a program has no
     /// `outcome`.
@@ -72,6 +90,13 @@ impl Facts {
         let subscribed = traffic.subscriptions.iter().rfind(|it| it.call == Some(call));
         let subscribed =
             subscribed.filter(|it| requests.clone().all(|request| request.sent < it.since));
+        // What a client sends after a rejected write, to learn more or to clean up, may fail too.
+        if matches!(outcome, Some(CallOutcome::Kv(Err(_)) | CallOutcome::Object(Err(_))))
+            && let Some(write) = last_rejected_write(requests.clone())
+        {
+            let fact = request_fact(at, write, self.answer(world, app, write).cloned());
+            return self.add(at, app, call, FactRole::Failure, fact);
+        }
         let mut last_reader = None;
         for request in requests {
             if subscribed.is_some() {
@@ -138,7 +163,10 @@ fn reader_cause(asked: Asked<'_>, outcome: Option<&CallOutcome>) -> Option<Found
     }
     let filter = info.config.filters().next().unwrap_or(">");
     if let Some(SubjectKind::Chunk { .. }) = SubjectKind::parse(filter) {
-        return Some(message::removal_on(world, &stream, filter)?.map(Cause::Message));
+        let rejected = message::rejected_chunk(world, &stream, filter).map(Found::in_state);
+        return Some(
+            rejected.or_else(|| message::removal_on(world, &stream, filter))?.map(Cause::Message),
+        );
     }
     match outcome {
         Some(CallOutcome::Object(Err(ObjectError::Unreadable))) => {

@@ -21,7 +21,7 @@ pub enum AbsenceCause {
     NoMarker { stream: StreamRef },
     /// The stream has removed its message `seq` on `subject`, which was a schedule for `target`.
     ScheduleRemoved { seq: u64, subject: Subject, target: Subject, removal: Removed },
-    /// The stream has lost messages: its last sequence has fallen from `was` to `is`.
+    /// The stream has lost messages: it had reached the sequence `was`, and has come only to `is` since.
     Lost { stream: StreamRef, storage: Storage, was: u64, is: u64 },
 }
 
@@ -48,8 +48,10 @@ impl AbsenceCause {
                     Storage::File => "",
                 };
                 Explanation::new(format!(
-                    "The last sequence of {stream} {} dropped from {was} to {is}.{why}",
-                    tense.pick("has", "had")
+                    "{} {} lost messages: it had reached sequence {was}, but its last sequence {} {is}.{why}",
+                    stream.capitalized(),
+                    tense.pick("has", "had"),
+                    tense.pick("is now", "was then")
                 ))
                 .clue(stream.info(), "Last Sequence")
             }

@@ -175,7 +175,7 @@ fn info_field(tally: &Tally) -> &'static str {
 const fn info_field_for(status: MessageStatus) -> &'static str {
     match status {
         MessageStatus::FilteredOut => "Filter Subject",
-        MessageStatus::BeforeStart => "Deliver Policy",
+        MessageStatus::BeforeStart | MessageStatus::NotLast => "Deliver Policy",
         MessageStatus::Waiting(Some(Hold::Paused(_))) => "Paused Until",
         MessageStatus::Waiting(Some(Hold::NoSubscriber)) => "Active Interest",
         MessageStatus::Waiting(Some(Hold::MaxAckPending(_))) | MessageStatus::AckPending { .. } => {

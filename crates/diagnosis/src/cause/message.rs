@@ -51,6 +51,10 @@ pub enum Fate {
     OtherSubject { subject: String },
     /// The stream has removed the message.
     Removed(Removed),
+    /// A work queue has removed the message, because the mirror or a source of `copy` has consumed it.
+    TakenByCopy { copy: StreamRef },
+    /// The stream has rejected a chunk of the upload by `by`, but has stored its metadata.
+    ChunkRejected { by: String, error: String },
     /// The newest meta message of the object says that it is deleted.
     ObjectDeleted { by: Option<String> },
     /// The newest revision of the key is a marker.
@@ -180,6 +184,14 @@ impl MessageCause {
                 capitalized(&stream.to_string())
             )),
             Fate::Removed(removal) => says(format!("{capitalized_what} {}.", removal_clause(past, removal))),
+            Fate::TakenByCopy { copy } => says(format!(
+                "{capitalized_what} was removed because {copy} had copied it. A mirror or source reads through \
+                 a consumer, and a work queue keeps nothing that a consumer is done with."
+            )),
+            Fate::ChunkRejected { by, error } => says(format!(
+                "The upload by {by} had failed: {stream} rejected a chunk (\"{error}\"). The metadata was \
+                 stored all the same, so the object is listed but cannot be read."
+            )),
             Fate::ObjectDeleted { by } => says(format!(
                 "{} had deleted {what} from {stream}. Deleting an object also breaks any links to it.",
                 by.as_deref().unwrap_or("A request")

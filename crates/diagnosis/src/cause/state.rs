@@ -26,6 +26,8 @@ pub const COPIED: &str = "copied";
 pub const FILTERED_OUT: &str = "filtered out";
 /// A message after which its reader began.
 pub const BEFORE_START: &str = "before the start";
+/// The state of a message that a `last_per_subject` consumer has left out after its start.
+pub const NOT_LAST: &str = "not the last on its subject";
 /// A message that its consumer will not deliver, for an unknown reason.
 pub const PASSED: &str = "passed";
 /// A message that its reader wanted, and will never get.
@@ -48,6 +50,7 @@ pub(crate) const fn label(status: MessageStatus, was_redelivered: bool) -> &'sta
     match status {
         MessageStatus::FilteredOut => FILTERED_OUT,
         MessageStatus::BeforeStart => BEFORE_START,
+        MessageStatus::NotLast => NOT_LAST,
         MessageStatus::Waiting(_) => WAITING,
         MessageStatus::AckPending { .. } => ACK_PENDING,
         MessageStatus::GivenUp => Count::GivenUp.state(),

@@ -11,6 +11,10 @@ use windtunnel_engine::world::{MessageRef, MessageStatus};
 use super::removal::removal_clause;
 use crate::explanation::{Tense, api_name, code_list};
 
+/// Describes a message with the status [`MessageStatus::NotLast`].
+pub(crate) const NOT_LAST_SENTENCE: &str = "Not the last on its subject when the consumer was created, so \
+    `deliver_policy: last_per_subject` left it out.";
+
 /// Describes what a consumer has done with a message for good; `None` if that is not recorded.
 pub(crate) fn describe_final(
     past: Past<'_>,
@@ -30,6 +34,7 @@ pub(crate) fn describe_final(
                 describe_already_gone(past, message, "consumer was created")
             }
             MessageStatus::BeforeStart => Some(describe_start(config, message.id)),
+            MessageStatus::NotLast => Some(NOT_LAST_SENTENCE.to_owned()),
             MessageStatus::Missed(why) => Some(missed(past, message, why, "consumer", "delivered")),
             _ => None,
         };
@@ -182,7 +187,9 @@ pub(crate) fn missed(
             "its stream had used this sequence number before, and the {reader} had already passed it."
         ),
         Miss::KnownId => {
-            "a message with the same `Nats-Msg-Id` had already been stored here.".to_owned()
+            format!(
+                "the {reader} dropped it, because its own stream had already seen that `Nats-Msg-Id`."
+            )
         }
         Miss::Rejected => format!("the {reader} rejected it and went on."),
         Miss::Passed => format!("the {reader} skipped it."),

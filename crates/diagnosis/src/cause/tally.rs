@@ -41,6 +41,8 @@ pub struct Tally {
     pub missed_and_gone: u64,
     /// The part of `missed_and_gone` that a consumer has missed without *Results* counting it as harm.
     pub missed_without_harm: u64,
+    /// The number of messages that a consumer has delivered, and that were removed before their acks.
+    pub removed_before_ack: u64,
     /// True if the stream has removed more messages than were checked for `missed_and_gone`.
     pub has_unchecked_removals: bool,
     /// The status that best explains why the reader does not get all messages.
@@ -116,14 +118,19 @@ impl Tally {
         let counts = older.into_iter().chain(self.counts.iter().copied());
         let counts: Vec<String> =
             counts.map(|(label, n)| format!("{} {label}", grouped(n))).collect();
-        let stored = match self.total {
+        let mut stored = match self.total {
             0 => format!("{stream} has 0 messages."),
             total => format!("{stream} has {} ({}).", count(total, "message"), counts.join(", ")),
         };
+        let at_least = if self.has_unchecked_removals { "at least " } else { "" };
+        if self.removed_before_ack > 0 {
+            let removed = grouped(self.removed_before_ack);
+            stored
+                .push_str(&format!(" Delivered, and removed before an ack: {at_least}{removed}."));
+        }
         if self.missed_and_gone == 0 {
             return stored;
         }
-        let at_least = if self.has_unchecked_removals { "at least " } else { "" };
         let gone = grouped(self.missed_and_gone);
         let in_results = match self.missed_and_gone - self.missed_without_harm {
             _ if self.missed_without_harm == 0 => String::new(),

@@ -6,7 +6,9 @@ use windtunnel_engine::client::object::ObjectInfo;
 use windtunnel_engine::jetstream::stream::MSG_ID;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::bucket::{Revision, SubjectKind};
-use windtunnel_engine::world::results::{Placement, RemovalCause, Removed};
+use windtunnel_engine::world::results::{
+    ConsumerLog, Count, Placement, PublishOutcome, RemovalCause, Removed,
+};
 use windtunnel_engine::world::{MessageStatus, StreamReader, StreamView, World};
 
 use crate::cause::message::{Fate, Marker, MessageCause, NotCopied, Wanted};
@@ -22,13 +24,17 @@ pub(crate) fn missing(
 ) -> Option<Found<MessageCause>> {
     let store = view.best()?.stream.store();
     let key = view.key();
-    let removal_of =
-        |placement: Option<&Placement>| match placement.and_then(|it| it.removal.as_ref()) {
-            Some(removal) => {
-                Found { cause: Fate::Removed(Removed::clone(removal)), moment: Some(removal.event) }
-            }
-            None => Found::in_state(Fate::NotSeen),
+    let removal_of = |placement: Option<&Placement>| {
+        let Some((placement, removal)) = placement.and_then(|it| Some((it, it.removal.as_ref()?)))
+        else {
+            return Found::in_state(Fate::NotSeen);
         };
+        let cause = match consuming_copy(world, placement) {
+            Some(copy) => Fate::TakenByCopy { copy },
+            None => Fate::Removed(Removed::clone(removal)),
+        };
+        Found { cause, moment: Some(removal.event) }
+    };
     let writer_of = |message| Some(world.tracked(view, message)?.client.as_ref()?.to_string());
     let has_value = |subject: &str| {
         store.last_of(subject).is_some_and(|it| {
@@ -85,6 +91,24 @@ pub(crate) fn missing(
         _ => fate,
     };
     Some(fate.map(|fate| MessageCause { stream: StreamRef::from_view(world, view), wanted, fate }))
+}
+
+/// Returns the stream that has copied a message out of a work queue, if no other consumer has had the message.
+fn consuming_copy(world: &World, placement: &Placement) -> Option<StreamRef> {
+    let logs = world.consumer_logs(&placement.stream);
+    let may_have_delivered = |log: &&ConsumerLog| {
+        log.deliveries(placement.id).is_some() || log.may_have_forgotten(placement.id)
+    };
+    let tracked = world.tracked_as(&placement.stream, placement.id)?;
+    if placement.removal.as_ref()?.cause != RemovalCause::Dequeued
+        || logs.iter().any(may_have_delivered)
+        || !tracked.done_by().is_empty()
+    {
+        return None;
+    }
+    let mut copies = tracked.placements.iter().filter(|it| it.moment >= placement.moment);
+    let copy = copies.find(|it| it.is_copy() && it.stream != placement.stream)?;
+    Some(StreamRef::new(world, copy.cluster, &copy.stream.name))
 }
 
 /// Returns the fate of a message that a stream has never had: in its origin, or in a deleted stream of its
@@ -168,6 +192,22 @@ fn pattern_for_any_bucket(subject: &str) -> Option<String> {
     SubjectKind::parse(subject)?;
     let (kind, rest) = subject.split_once('.')?;
     Some(format!("{kind}.*.{}", rest.split_once('.')?.1))
+}
+
+/// Returns the cause if a stream has rejected one of the chunks with this subject.
+pub(crate) fn rejected_chunk(
+    world: &World,
+    view: &StreamView<'_>,
+    subject: &str,
+) -> Option<MessageCause> {
+    let results = world.results();
+    let mut rejected = results.entries(Count::Rejected).map(|entry| entry.message);
+    let chunk = rejected.find(|it| *it.subject == *subject && it.target == Some(view.key()))?;
+    let PublishOutcome::Rejected(error) = &chunk.outcome else { return None };
+    let fate =
+        Fate::ChunkRejected { by: chunk.client.as_ref()?.to_string(), error: error.to_string() };
+    let wanted = Wanted::Subject(subject.to_owned());
+    Some(MessageCause { stream: StreamRef::from_view(world, view), wanted, fate })
 }
 
 /// Returns the cause for the latest removal of a message on a subject, or `None` if there was none.

@@ -13,7 +13,7 @@ use windtunnel_text::times;
 use crate::cause::removal::removal_clause;
 use crate::cause::state::{NO_LEADER, REDELIVERY};
 use crate::cause::status::{
-    describe_filtered_out, describe_final, describe_max_deliver, describe_start,
+    NOT_LAST_SENTENCE, describe_filtered_out, describe_final, describe_max_deliver, describe_start,
 };
 use crate::cause::{hold, refusal, state};
 use crate::explanation::{Tense, rounded_span};
@@ -116,6 +116,7 @@ impl AtConsumer<'_> {
             vec![self.recorded(status).unwrap_or_else(|| self.describe_open(status))];
         match status {
             MessageStatus::BeforeStart
+            | MessageStatus::NotLast
             | MessageStatus::FilteredOut
             | MessageStatus::Missed(_)
             | MessageStatus::GivenUp => {}
@@ -135,6 +136,7 @@ impl AtConsumer<'_> {
                 describe_filtered_out(message.subject, config.filters(), Tense::Present)
             }
             MessageStatus::BeforeStart => describe_start(config, message.id),
+            MessageStatus::NotLast => NOT_LAST_SENTENCE.to_owned(),
             MessageStatus::Waiting(Some(hold)) => {
                 format!("Waiting because {}.", self.describe_hold(hold))
             }

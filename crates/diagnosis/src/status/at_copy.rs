@@ -85,6 +85,7 @@ impl AtCopy<'_> {
             MessageStatus::Copied(None)
             | MessageStatus::AckPending { .. }
             | MessageStatus::GivenUp
+            | MessageStatus::NotLast
             | MessageStatus::Acknowledged(_)
             | MessageStatus::Delivered
             | MessageStatus::Done => "Copied.".to_owned(),

@@ -33,12 +33,12 @@ fn rank(status: MessageStatus, message: MessageRef<'_>, was_redelivered: bool) -
             MAX_SETTLED_RANK
         }
         MessageStatus::Duplicate => MAX_SETTLED_RANK,
-        MessageStatus::BeforeStart if message.removal.is_none() => 3,
+        MessageStatus::BeforeStart | MessageStatus::NotLast if message.removal.is_none() => 3,
         MessageStatus::Acknowledged(_)
         | MessageStatus::Delivered
         | MessageStatus::Done
         | MessageStatus::Copied(_) => MAX_ORDINARY_RANK,
-        MessageStatus::FilteredOut | MessageStatus::BeforeStart => 1,
+        MessageStatus::FilteredOut | MessageStatus::BeforeStart | MessageStatus::NotLast => 1,
     }
 }
 
@@ -78,10 +78,12 @@ pub fn tally(world: &World, stream: &StreamView<'_>, reader: StreamReader<'_>) -
     let mut highest_rank = 0;
     for message in messages {
         let status = statuses.status(message, reader);
-        let was_redelivered =
-            log.and_then(|log| log.deliveries(message.id)).is_some_and(|it| it.count > 1);
+        let deliveries = log.and_then(|log| log.deliveries(message.id));
+        let was_redelivered = deliveries.is_some_and(|it| it.count > 1);
         if message.removal.is_none() {
             tally.add(label(status, was_redelivered));
+        } else if matches!(status, MessageStatus::Missed(_)) && deliveries.is_some() {
+            tally.removed_before_ack += 1;
         } else if matches!(status, MessageStatus::Missed(_)) {
             tally.missed_and_gone += 1;
             let is_harm = world.harm_in(&key).has(Count::RemovedUnread, message.id.seq);

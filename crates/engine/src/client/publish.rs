@@ -42,16 +42,25 @@ impl OpRecord {
     /// Returns, for an upload, the number of acknowledged messages, and of all messages.
     pub fn upload_progress(&self) -> Option<(u64, u64)> {
         let Call::Upload(upload) = &*self.call else { return None };
-        let awaited = &self.progress.awaited;
-        let arrived = awaited.iter().filter(|(_, arrived)| arrived.is_some()).count();
-        let done = match self.outcome.as_deref() {
-            Some(CallOutcome::Acked { acks, .. }) => {
-                acks.iter().filter(|ack| !is_error(ack)).count()
-            }
-            Some(CallOutcome::TimedOut { replies, .. }) => replies.len(),
-            _ => self.progress.replies.len() + arrived,
-        };
+        let done = self.upload_acks().into_iter().filter(|has_ack| *has_ack).count();
         Some((done as u64, upload.messages()))
+    }
+
+    /// Returns, for the first messages of an upload, whether each has got an ack that is no error. A stream
+    /// can reject one chunk and accept the next.
+    pub fn upload_acks(&self) -> Vec<bool> {
+        let (replies, awaited) = match self.outcome.as_deref() {
+            Some(CallOutcome::Acked { acks, .. }) => (&acks[..], None),
+            Some(CallOutcome::TimedOut { replies, .. }) => (&replies[..], None),
+            _ => (&self.progress.replies[..], Some(&self.progress.awaited)),
+        };
+        let later = awaited.into_iter().flatten().map(|(_, arrived)| arrived.as_ref());
+        replies
+            .iter()
+            .map(Some)
+            .chain(later)
+            .map(|ack| ack.is_some_and(|it| !is_error(it)))
+            .collect()
     }
 
     /// Returns the number of messages that a series of publishes leaves out if it ends with this outcome.

@@ -8,7 +8,7 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use crate::client::{Activity, Task};
-use crate::jetstream::consumer::{DeliveryKind, Hold, PendingView};
+use crate::jetstream::consumer::{Consumer, DeliveryKind, Hold, PendingView};
 use crate::jetstream::sourcing::source_id;
 use crate::jetstream::store::{StoredId, StoredMessage};
 use crate::kernel::{EventKind, ProcId};
@@ -54,6 +54,8 @@ pub enum MessageStatus {
     FilteredOut,
     /// The reader began at a later message, or when this one was gone.
     BeforeStart,
+    /// It lies after the start of a `last_per_subject` consumer, but was not the last on its subject then.
+    NotLast,
     /// It has not been delivered or copied yet. The leader of a consumer knows what holds it back.
     Waiting(Option<Hold>),
     /// It was delivered, and the consumer waits for its ack, or for a chance to deliver it again.
@@ -172,8 +174,8 @@ impl Statuses<'_> {
         if is_stored && !consumer.has_passed(seq) && !consumer.is_unlisted(seq) {
             return if !consumer.matches(message.subject) {
                 MessageStatus::FilteredOut
-            } else if consumer.starts_after(message.id) {
-                MessageStatus::BeforeStart
+            } else if let Some(skipped) = skipped_at_start(consumer, message.id) {
+                skipped
             } else {
                 MessageStatus::Waiting(consumer.hold(self.world.now(), DeliveryKind::First))
             };
@@ -181,7 +183,7 @@ impl Statuses<'_> {
         let Some(log) = log else { return MessageStatus::Done };
         match log.deliveries(message.id) {
             Some(deliveries) => after_delivery(log, deliveries, message),
-            None => without_delivery(log, message, consumer.starts_after(message.id)),
+            None => without_delivery(log, message, skipped_at_start(consumer, message.id)),
         }
     }
 
@@ -274,6 +276,18 @@ impl Statuses<'_> {
     }
 }
 
+/// Returns the status of a message that a consumer's deliver policy has left out, if it has.
+fn skipped_at_start(consumer: &Consumer, id: StoredId) -> Option<MessageStatus> {
+    if !consumer.starts_after(id) {
+        return None;
+    }
+    Some(if id.seq < consumer.start() {
+        MessageStatus::BeforeStart
+    } else {
+        MessageStatus::NotLast
+    })
+}
+
 /// Returns the final status of a message that a consumer has delivered.
 fn after_delivery(
     log: &ConsumerLog,
@@ -300,7 +314,7 @@ fn after_delivery(
 fn without_delivery(
     log: &ConsumerLog,
     message: MessageRef<'_>,
-    is_before_start: bool,
+    skipped_at_start: Option<MessageStatus>,
 ) -> MessageStatus {
     if message.removal.is_some_and(|it| it.moment.at <= log.key.created) {
         return MessageStatus::BeforeStart;
@@ -316,7 +330,7 @@ fn without_delivery(
     match message.removal {
         _ if log.has_delivered_earlier(message.id) => MessageStatus::Missed(Miss::SequenceReused),
         _ if is_missed => MessageStatus::Missed(Miss::Removed),
-        _ if is_before_start => MessageStatus::BeforeStart,
+        _ if let Some(skipped) = skipped_at_start => skipped,
         _ if log.may_have_forgotten(message.id) => MessageStatus::Done,
         Some(_) => MessageStatus::BeforeStart,
         None => MessageStatus::Missed(Miss::Passed),

@@ -108,7 +108,9 @@ fn strip(
             MessageStatus::AckPending { wait, .. } if wait.queued => StripState::Again,
             MessageStatus::AckPending { .. } => StripState::Out,
             MessageStatus::Waiting(_) => StripState::Next,
-            MessageStatus::FilteredOut | MessageStatus::BeforeStart => StripState::Other,
+            MessageStatus::FilteredOut | MessageStatus::BeforeStart | MessageStatus::NotLast => {
+                StripState::Other
+            }
             MessageStatus::GivenUp | MessageStatus::Missed(_) => StripState::Never,
             MessageStatus::Acknowledged(_)
             | MessageStatus::Delivered

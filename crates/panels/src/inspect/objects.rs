@@ -113,8 +113,8 @@ fn object_facts(object: &Object) -> Vec<Fact> {
 fn orphan(names: Names<'_>, view: &StreamView<'_>, upload: &Upload) -> StoredEntry {
     let cells = chunk_cells(view, "no meta message", &upload.chunks, CellKind::Orphan);
     let what = "These chunks do not belong to any object, which is normal during an upload. An upload \
-        that fails or overlaps with another of the same object can leave chunks behind. When no upload \
-        is running, you can delete them one by one.";
+        that fails or overlaps with another of the same object can leave chunks behind. After a failed \
+        replacement, they may be all that is left of the previous version.";
     StoredEntry {
         name: "no meta message".to_owned(),
         state: Some(badge("orphaned", Tone::Fault)),

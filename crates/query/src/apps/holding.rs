@@ -171,9 +171,10 @@ fn upload(client: &Client, id: OpId, op: &OpRecord, put: &object::Op) -> ObjectT
     };
     let mut chunks = all_chunks(chunks);
     if progress != TransferProgress::Sent {
-        let (stored, _) = steps(client, id).find_map(OpRecord::upload_progress).unwrap_or_default();
-        for is_there in chunks.iter_mut().skip(stored as usize) {
-            *is_there = false;
+        let upload = steps(client, id).find(|step| matches!(*step.call, Call::Upload(_)));
+        let acks = upload.map(OpRecord::upload_acks).unwrap_or_default();
+        for (index, is_there) in chunks.iter_mut().enumerate() {
+            *is_there = acks.get(index) == Some(&true);
         }
     }
     ObjectTransfer {

@@ -26,11 +26,10 @@ pub(super) fn add_failed_publishes(cx: StageContext<'_>, card: &mut AppPill) {
     let expects_rejections = app.is_some_and(|app| matches!(**app.behaviour(), Behaviour::Kv(_)));
     let mut parts = Vec::new();
     let mut total = 0;
-    // The first count includes the errors that no stream has sent, such as no responders.
-    for (count, word) in [(Count::Rejected, "failed"), (Count::Unanswered, "unanswered")] {
+    for count in [Count::Rejected, Count::Unanswered] {
         let messages = world.count_of(card.process, count);
         if messages > 0 && !(count == Count::Rejected && expects_rejections) {
-            parts.push(format!("{} {word}", grouped(messages)));
+            parts.push(format!("{} {}", grouped(messages), count.state()));
             total += messages;
         }
     }

@@ -139,7 +139,10 @@ impl<'a> LaneState<'a> {
         let was_delivered = || self.log.is_some_and(|log| log.deliveries(message.id).is_some());
         let state = match status {
             MessageStatus::FilteredOut => MarkState::FilteredOut,
-            MessageStatus::BeforeStart if is_skipped() => MarkState::Skipped,
+            MessageStatus::BeforeStart | MessageStatus::NotLast if is_skipped() => {
+                MarkState::Skipped
+            }
+            MessageStatus::NotLast => MarkState::NotLast,
             MessageStatus::BeforeStart => MarkState::BeforeStart,
             MessageStatus::Waiting(_) => MarkState::Undelivered,
             MessageStatus::AckPending { wait, .. } => self.pending_state(wait),

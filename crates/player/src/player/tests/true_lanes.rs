@@ -3,7 +3,7 @@
 
 use windtunnel_engine::jetstream::consumer::Consumer;
 use windtunnel_engine::kernel::Time;
-use windtunnel_engine::nats::api::AckPolicy;
+use windtunnel_engine::nats::api::{AckPolicy, DeliverPolicy};
 use windtunnel_engine::world::StreamView;
 use windtunnel_engine::world::results::{ConsumerLog, RemovalCause};
 use windtunnel_model::{ConsumerLane, LaneMark, MarkCount, MarkState};
@@ -73,6 +73,10 @@ impl Truth<'_> {
             MarkState::FilteredOut => !matches,
             MarkState::BeforeStart => {
                 seq < consumer.start() || removal.is_some_and(|it| it.moment.at <= log.key.created)
+            }
+            MarkState::NotLast => {
+                log.config.deliver_policy == DeliverPolicy::LastPerSubject
+                    && seq >= consumer.start()
             }
             MarkState::Missed => matches && seq >= consumer.start(),
         }
