@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use windtunnel_console::console_for;
 use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
-use windtunnel_engine::world::results::{HistoryPoint, StreamKey};
+use windtunnel_engine::world::results::{HistoryPoint, Results, StreamKey};
 use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_query::copies::feed::{Feed, FeedState};
 
@@ -140,8 +140,7 @@ impl Visit {
     }
 
     /// Checks that each message has exactly one outcome, and notes the counts that are not zero.
-    fn check_outcomes(&mut self) -> Result<(), String> {
-        let results = self.visitor.player.world().results();
+    fn check_outcomes(&mut self, results: &Results) -> Result<(), String> {
         self.seen.extend(Count::ALL.into_iter().filter(|it| results.count(*it) > 0));
         let outcomes: u64 = Count::OUTCOMES.into_iter().map(|it| results.count(it)).sum();
         let published = results.count(Count::Published);
@@ -152,12 +151,13 @@ impl Visit {
     }
 
     fn run(&mut self) -> Result<(), String> {
+        self.check_outcomes(&self.visitor.player.world().results())?;
         for action in 0..MAX_ACTIONS - self.visitor.below(MAX_ACTIONS / 2) {
             let needs_copy = action == 0
                 || self.visitor.log.iter().nth_back(1).is_some_and(|it| it.ends_with("-COPY -f"));
             let line = if needs_copy { self.stream_line(ADD_COPY) } else { self.choose_line() };
             self.act(line);
-            self.check_outcomes()?;
+            self.check_outcomes(&self.visitor.player.world().results())?;
         }
         check_page(&mut self.visitor.player)?;
 
@@ -165,6 +165,7 @@ impl Visit {
         let mut world = self.visitor.player.world().clone();
         let misses = final_misses(&world);
         recover(&mut world);
+        self.check_outcomes(&world.results())?;
         if let Some(miss) = misses.difference(&final_misses(&world)).next() {
             return Err(format!("{miss:?} is no longer missed"));
         }
