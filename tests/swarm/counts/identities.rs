@@ -61,7 +61,7 @@ fn the_successor_of_an_expired_consumer_processes_twice_without_a_redelivery() {
     assert_eq!(recount.payloads(Count::DoneTwice), ["m1", "m2"]);
     assert_eq!(script.count(Count::DeliveredAgain), 0);
     let causes: Vec<&HarmCause> = script.world.harms().map(|it| &it.kind.cause).collect();
-    assert!(matches!(causes[..], [HarmCause::NewConsumer { .. }]), "{causes:?}");
+    assert!(matches!(causes[..], [HarmCause::NewConsumer]), "{causes:?}");
 }
 
 #[test]
@@ -69,6 +69,18 @@ fn a_replay_after_the_deletion_of_a_consumer_is_not_processed_twice() {
     let script = processed_by_two_consumers("nats consumer rm S C -f");
     assert!(recount::check(&script.world).has_reached(Case::ConsumerCreatedAgain));
     assert_eq!(script.count(Count::DoneTwice), 0);
+}
+
+#[test]
+fn a_replay_after_a_deletion_is_not_processed_twice_although_another_consumer_has_expired_since() {
+    let script = processed_by_two_consumers(
+        "nats consumer rm S C -f
+        nats consumer add S C --pull --inactive-threshold 10s --defaults
+        sleep 15",
+    );
+    let results = script.world.results();
+    assert!(results.entries(Count::Published).all(|it| it.message.done_by().len() == 2));
+    assert!(recount::check(&script.world).payloads(Count::DoneTwice).is_empty());
 }
 
 #[test]
