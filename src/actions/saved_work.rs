@@ -11,18 +11,18 @@ use crate::browser::dom::{confirm, focus_first};
 use crate::browser::focus;
 use crate::browser::read_file::{read_text, take_chosen_file};
 use crate::browser::storage::is_persistent;
-use crate::browser::url_options::is_framed;
-use crate::state::autosave::Autosave;
+use crate::state::autosave::{Autosave, Offer};
 use crate::state::content::resume_address;
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
+use crate::state::slices::yield_to_browser;
 use crate::state::work_store;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::translation::{phrase, replaced};
 
-/// The most bytes of a file: a run, with room for its code and its comparison.
-const MAX_FILE_BYTES: usize = Limits::FILE.chars + Limits::SAVED.bytes + 2 * Limits::SAVED.chars;
+/// The most bytes of a file: a run, and as much again for its code, its console and its comparison.
+const MAX_FILE_BYTES: usize = 2 * Limits::SAVED.chars;
 
 /// The sentences that say when the browser deletes saved work.
 const PERSISTENT: &str = "The browser has agreed to keep it until you clear this site's data.";
@@ -40,10 +40,8 @@ pub(crate) fn SaveNotices() -> impl IntoView {
         if presenting.get() {
             return None;
         }
-        let work = autosave.offer.get()?;
+        let Offer { work, has_others } = autosave.offer.get()?;
         let text = format!("You have saved work here: {}.", details(&work));
-        let is_only_one =
-            work_store::all().iter().filter(|it| it.label.key == work.label.key).count() <= 1;
         let accept = move |_| {
             focus::move_to_stage();
             loader.continue_work(work.clone());
@@ -53,7 +51,7 @@ pub(crate) fn SaveNotices() -> impl IntoView {
                 {phrase(text)}
                 <span class="notice__buttons">
                     <button type="button" class="btn pri" on:click=accept>"Continue"</button>
-                    <button type="button" class="btn" hidden=is_only_one on:click=move |_| panels.saved_work.set(true)>
+                    <button type="button" class="btn" hidden=!has_others on:click=move |_| panels.saved_work.set(true)>
                         "Show all"
                     </button>
                     <button type="button" class="btn ghost" on:click=move |_| autosave.offer.set(None)>"Not now"</button>
@@ -61,11 +59,16 @@ pub(crate) fn SaveNotices() -> impl IntoView {
             </p>
         })
     };
+    let can_make_room = LocalResource::new(move || {
+        let is_full = *autosave.problem.read() == Some(SaveError::Storage);
+        // The user may have deleted the last entry in the dialog.
+        panels.saved_work.track();
+        async move { is_full && !work_store::entries().await.is_empty() }
+    });
     let problem = move || {
         let problem = autosave.problem.get()?;
         let lacks_download = !problem.offers_download();
-        let can_make_room =
-            problem == SaveError::Storage && !is_framed() && !work_store::entries().is_empty();
+        let is_empty = move || can_make_room.get() != Some(true);
         Some(view! {
             <p class="notice">
                 {phrase(problem.to_string())}
@@ -73,7 +76,7 @@ pub(crate) fn SaveNotices() -> impl IntoView {
                     <button type="button" class="btn pri" hidden=lacks_download on:click=move |_| autosave.download()>
                         "Download"
                     </button>
-                    <button type="button" class="btn" hidden=!can_make_room on:click=move |_| panels.saved_work.set(true)>
+                    <button type="button" class="btn" hidden=is_empty on:click=move |_| panels.saved_work.set(true)>
                         "Make room"
                     </button>
                     <button type="button" class="btn ghost" on:click=move |_| autosave.dismiss()>"Dismiss"</button>
@@ -94,18 +97,36 @@ pub(crate) fn SavedWorkDialog(open: RwSignal<bool>) -> impl IntoView {
     }
 }
 
+/// An entry in the list.
+#[derive(Clone)]
+struct Row {
+    entry: StoredEntry,
+    /// See [`StoredEntry::problem`].
+    problem: Option<String>,
+}
+
+/// Saves the work on the stage, if there is any, and returns the rows of all entries.
+async fn read_rows(autosave: Option<Autosave>) -> Vec<Row> {
+    if let Some(autosave) = autosave {
+        autosave.save_and_wait().await;
+    }
+    let mut rows = Vec::new();
+    for entry in work_store::entries().await {
+        rows.push(Row { problem: entry.problem(), entry });
+        // A long run takes a while to unpack.
+        yield_to_browser().await;
+    }
+    rows
+}
+
 #[component]
 fn WorkList(open: RwSignal<bool>) -> impl IntoView {
     // The start page has neither.
     let loader = use_context::<Loader>();
     let autosave = use_context::<Autosave>();
-    let list = move || {
-        if let Some(autosave) = autosave {
-            autosave.save();
-        }
-        work_store::entries()
-    };
-    let all = RwSignal::new(untrack(list));
+    let rows = RwSignal::new(None);
+    let error = RwSignal::new(String::new());
+    spawn_local(async move { _ = rows.try_set(Some(read_rows(autosave).await)) });
     let resume = move |work: SavedWork| {
         let Some(loader) = loader else {
             let _ = window().location().assign(&resume_address(&work));
@@ -114,21 +135,31 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
         open.set(false);
         loader.continue_work(work);
     };
-    let delete = move |entry: &StoredEntry| {
+    let delete = move |entry: StoredEntry| {
         if confirm(&format!(
             "Delete “{}” ({}) from this browser?",
             entry.title(),
-            entry_details(entry)
+            entry_details(&entry)
         )) {
-            work_store::delete(entry);
-            all.set(list());
             focus_first(".saved .help__head button");
+            spawn_local(async move {
+                work_store::delete(&entry).await;
+                rows.try_set(Some(read_rows(autosave).await));
+            });
         }
     };
-    let row = move |entry: StoredEntry| {
+    let download = move |entry: StoredEntry| {
+        spawn_local(async move {
+            error.try_set(match work_store::download_entry(entry).await {
+                Ok(None) => String::new(),
+                Ok(Some(names)) => format!("The download has no room for {names}."),
+                Err(why) => format!("The work cannot be downloaded: {why}."),
+            });
+        });
+    };
+    let row = move |Row { entry, problem }| {
         let title = entry.title();
         let details = entry_details(&entry);
-        let problem = entry.problem();
         let name = |verb: &str| format!("{verb} {title}, {details}");
         let entry = StoredValue::new(entry);
         let continue_work = move |_| {
@@ -147,16 +178,15 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
             <li>
                 <span><b>{title.clone()}</b><small>{details.clone()}</small>{problem}</span>
                 {continue_button}
-                <button type="button" class="btn ghost" aria-label=name("Download") on:click=move |_| entry.with_value(work_store::download_entry)>
+                <button type="button" class="btn ghost" aria-label=name("Download") on:click=move |_| download(entry.get_value())>
                     "Download"
                 </button>
-                <button type="button" class="btn ghost" aria-label=name("Delete") on:click=move |_| delete(&entry.get_value())>
+                <button type="button" class="btn ghost" aria-label=name("Delete") on:click=move |_| delete(entry.get_value())>
                     "Delete"
                 </button>
             </li>
         }
     };
-    let error = RwSignal::new(String::new());
     let choose_file = move |event: web_sys::Event| {
         let Some(file) = take_chosen_file(&event) else { return };
         spawn_local(async move {
@@ -175,8 +205,8 @@ fn WorkList(open: RwSignal<bool>) -> impl IntoView {
             {risk}
             " Download anything you want to keep."
         </p>
-        <p hidden=move || !all.read().is_empty()>"Nothing is saved yet."</p>
-        <ul class="saved__list">{replaced(move || all.get().into_iter().map(row).collect_view())}</ul>
+        <p hidden=move || !rows.read().as_ref().is_some_and(Vec::is_empty)>"Nothing is saved yet."</p>
+        <ul class="saved__list">{replaced(move || rows.get().into_iter().flatten().map(row).collect_view())}</ul>
         <label class="btn" hidden=loader.is_none()>
             "Open a downloaded file"
             <input type="file" class="unseen" accept=".json" on:change=choose_file/>
@@ -196,7 +226,7 @@ async fn read_file(file: &web_sys::File) -> Result<SavedWork, String> {
 
 /// Returns the line below the title of an entry.
 fn entry_details(entry: &StoredEntry) -> String {
-    let size = entry.text.len().div_ceil(1_000);
+    let size = entry.size().div_ceil(1_000);
     let Ok(work) = &entry.work else { return format!("{size} kB") };
     let origin = if work.label.is_from_link { " · from a link or file" } else { "" };
     format!("{}{origin} · {size} kB", details(work))

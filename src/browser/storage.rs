@@ -1,4 +1,4 @@
-//! The browser's storage, for work that must not be lost silently: a write reports failure. The signals of
+//! Web Storage, for work that must not be lost silently: a write reports failure. The signals of
 //! `use_storage` write later, so the caller would not learn of it.
 //!
 //! The host of a frame can ask for its state, and can move it. So a frame has keys of its own for each host,
@@ -32,7 +32,7 @@ extern "C" {
     fn persisted() -> Result<Promise, JsValue>;
 }
 
-/// Asks the browser not to delete [`Area::Browser`] by itself. Firefox passes the question on to the user, so
+/// Asks the browser not to delete the site's data by itself. Firefox passes the question on to the user, so
 /// a tab asks only once, and a frame never.
 pub(crate) fn request_persistence() {
     if is_framed() || Area::Tab.read_text(HAS_ASKED_KEY).is_some() {
@@ -43,7 +43,7 @@ pub(crate) fn request_persistence() {
     }
 }
 
-/// Returns whether the browser has agreed not to delete [`Area::Browser`] by itself.
+/// Returns whether the browser has agreed not to delete the site's data by itself.
 pub(crate) async fn is_persistent() -> bool {
     resolves_to_true(persisted()).await
 }

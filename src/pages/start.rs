@@ -40,7 +40,7 @@ pub(crate) fn Start(
     fill("#theme-place", move || view! { <ThemeButton theme/> });
     fill("#clear-progress", ClearProgress);
     // The browser may keep this page for its Back button.
-    let _ = use_event_listener(window(), ev::pageshow, |_| offer_saved_work());
+    let _ = use_event_listener(window(), ev::pageshow, |_| spawn_local(offer_saved_work()));
     show_progress();
     let is_help_open = opened_by("#simplified-button");
     let is_package_open = opened_by("#package-button");
@@ -48,7 +48,7 @@ pub(crate) fn Start(
     let is_saved_work_open = opened_by("#saved-work-button");
     Effect::new(move || {
         is_saved_work_open.track();
-        offer_saved_work();
+        spawn_local(offer_saved_work());
     });
     view! {
         <HelpDialog open=is_help_open/>
@@ -72,11 +72,12 @@ fn opened_by(selector: &str) -> RwSignal<bool> {
 }
 
 /// Shows the ways to saved work, if there is any.
-fn offer_saved_work() {
+async fn offer_saved_work() {
+    let entries = work_store::entries().await;
     if let Some(ways) = query::<HtmlElement>(".hero__saved") {
-        ways.set_hidden(work_store::entries().is_empty());
+        ways.set_hidden(entries.is_empty());
     }
-    let all = work_store::all();
+    let all: Vec<_> = entries.into_iter().filter_map(|entry| entry.work.ok()).collect();
     let last = SavedWork::last(&all);
     if let Some(way) = query::<HtmlElement>("#last-session") {
         way.set_hidden(last.is_none());

@@ -49,7 +49,7 @@ pub(crate) fn Console() -> impl IntoView {
         }
     };
     let restored = Memo::new(move |_| {
-        player.opened.track();
+        player.console_version.track();
         player.with_own_player(|own| own.restored_transcript().to_vec())
     });
     let diagnosed = Memo::new(move |_| player.console_diagnosis());

@@ -172,7 +172,7 @@ pub(super) fn restored_transcript(entries: Vec<TranscriptEntry>) -> Option<AnyVi
     if entries.is_empty() {
         return None;
     }
-    let draw = |TranscriptEntry { typed, output }| {
+    let draw = |TranscriptEntry { typed, output, .. }| {
         let is_remark = typed.is_empty();
         view! {
             <div class="console__restored-entry">

@@ -9,7 +9,7 @@ use windtunnel_lesson::third_party::{Audience, Finding};
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::host::{HostContent, PreparedContent};
 use windtunnel_player::lesson_editor::Drafts;
-use windtunnel_player::saved::SavedWork;
+use windtunnel_player::saved::{SavedWork, StoredEntry};
 use windtunnel_player::{LessonStart, SessionSource};
 
 use super::review::Reviewer;
@@ -80,14 +80,14 @@ impl OpenTarget {
     }
 
     /// Returns what an address names. The error is a sentence.
-    pub(super) fn from_address(options: &UrlOptions) -> Result<Self, String> {
+    pub(super) async fn from_address(options: &UrlOptions) -> Result<Self, String> {
         let content = if let Some(fragment) = &options.markdown {
             let (text, step) = saved_run::link::decode(fragment)?;
             PreparedContent::Markdown(text, step)
         } else if let Some(text) = &options.state {
             HostContent::Link(text.clone()).prepare()?
         } else if let Some(id) = &options.resume {
-            return Self::from_work(work_to_resume(id)?);
+            return Self::from_work(work_to_resume(id).await?);
         } else if let Some(name) = &options.lesson {
             HostContent::Lesson(name.clone()).prepare()?
         } else if root_attribute("data-start-page").is_some() {
@@ -177,15 +177,12 @@ pub(crate) fn resume_address(work: &SavedWork) -> String {
 }
 
 /// Returns the work with an id, or the last session if the id is empty. The error is a sentence.
-fn work_to_resume(id: &str) -> Result<SavedWork, String> {
-    let work = if id.is_empty() {
-        SavedWork::last(&work_store::all()).cloned()
-    } else {
-        work_store::read(id)
-    };
-    work.ok_or_else(|| {
-        let unreadable = work_store::entries().into_iter().find(|it| id.is_empty() || it.id == id);
-        match unreadable.and_then(|entry| entry.problem()) {
+async fn work_to_resume(id: &str) -> Result<SavedWork, String> {
+    let mut entries = work_store::entries().await;
+    entries.retain(|entry| id.is_empty() || entry.id == id);
+    let readable: Vec<_> = entries.iter().filter_map(|entry| entry.work.clone().ok()).collect();
+    SavedWork::last(&readable).cloned().ok_or_else(|| {
+        match entries.first().and_then(StoredEntry::problem) {
             Some(why) => {
                 format!(
                     "{} You can download it under Saved work on the start page.",

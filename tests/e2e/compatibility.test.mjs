@@ -1,22 +1,27 @@
-// What version 2.1 stored opens whole. Its own build wrote the files in tests/compatibility/stored-2.1, while
-// it was used as the comments below say. They cannot be made again with a later build.
+// What versions 2.1 and 2.2 stored opens whole. Builds with their storage code wrote the files in
+// tests/compatibility, while they were used as the comments below say. A later build cannot make those again.
+// The build for 2.2 already wrote the console's field `own_files`, which was taken out.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { atStep, folderWith, learn } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
-import { button, cells, enter, more, open, output, rest, visit } from "./support/page.mjs";
+import { button, cells, enter, more, open, openTab, output, rest, visit } from "./support/page.mjs";
 import { code } from "./support/program.mjs";
 import { begin, leave, PLATFORM_FILES, pack } from "./support/scorm.mjs";
+import { database, expectPhoto, fillDatabase } from "./support/storage.mjs";
 import { started } from "./support/wait.mjs";
 
-const path = (name) => join(import.meta.dirname, `../compatibility/stored-2.1/${name}`);
-const fixture = (name) => JSON.parse(readFileSync(path(name), "utf8"));
+const path = (name, version = "2.1") =>
+  join(import.meta.dirname, `../compatibility/stored-${version}/${name}`);
+const fixture = (name, version) => JSON.parse(readFileSync(path(name, version), "utf8"));
+const oldEntries = (page) =>
+  page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith("windtunnel.v2.work")));
 const stage = (page) => page.locator(".stage__svg").first();
 const savedWork = (page) => page.getByRole("dialog", { name: "Saved work" }).getByRole("listitem");
 
-/** Reloads a tab that version 2.1 has left at an address. `areas` names the kinds of storage that it keeps. */
-async function reloadAfterUpdate(page, address, areas = ["localStorage", "sessionStorage"]) {
+/** Reloads a tab that a version has left at an address. `areas` names the kinds of storage that it keeps. */
+async function reloadAfterUpdate(page, address, areas = ["localStorage", "sessionStorage"], version = "2.1") {
   const body = '<!doctype html><link rel="icon" href="data:,">';
   await page.route(address, (route) => route.fulfill({ body, contentType: "text/html" }), { times: 1 });
   await page.goto(address);
@@ -24,7 +29,7 @@ async function reloadAfterUpdate(page, address, areas = ["localStorage", "sessio
     ([stored, areas]) => {
       for (const area of areas) Object.assign(window[area], stored[area]);
     },
-    [fixture("storage.json"), areas],
+    [fixture("storage.json", version), areas],
   );
   await page.reload();
   await started(page);
@@ -72,6 +77,46 @@ test("saved work of 2.1 is listed, and continues", { tag: "@main" }, async ({ pa
   await expectNoNotice(page);
   await button(page, "Run the tests").click();
   await expect(page.getByTestId("test-result")).toContainText("5 of 5 tests pass");
+});
+
+test("saved work of 2.2 moves to the database, with one copy of a file that two entries had", async ({
+  page,
+}) => {
+  // The same photo was put into an object store in two playgrounds. The empty cluster also got a key, a
+  // written file and code.
+  await reloadAfterUpdate(page, "./", ["localStorage"], "2.2");
+  await button(page, "Saved work").click();
+  await expect(savedWork(page).locator("b")).toHaveText(["Objects", "Empty cluster"]);
+  expect(await oldEntries(page)).toEqual([]);
+  expect((await database(page)).sizes.toSorted()).toEqual([3_000, "written".length]);
+  await button(savedWork(page), /^Continue Empty cluster/).click();
+  await started(page);
+  await expect(page.getByTestId("console-restored")).toContainText("nats kv put prices mug 12");
+  await expectNoNotice(page);
+  await expectPhoto(page, 3_000);
+  await enter(page, "cat note.txt");
+  await expect(output(page).locator(".console__entry").last()).toContainText("written");
+  await openTab(page, "Program");
+  expect(await code(page)).toBe("print(22)");
+});
+
+test("a tab of 2.2 keeps its file, and continues its entry", async ({ page }) => {
+  await reloadAfterUpdate(page, "playground-objects.html", undefined, "2.2");
+  await expectNoNotice(page);
+  await expectPhoto(page, 3_000);
+  await more(page, "Saved work");
+  await expect(savedWork(page)).toHaveCount(2);
+});
+
+test("old entries stay, and open, while the database refuses their copies", async ({ page }) => {
+  await page.addInitScript(fillDatabase);
+  await reloadAfterUpdate(page, "./", ["localStorage"], "2.2");
+  await button(page, "Saved work").click();
+  await expect(savedWork(page)).toHaveCount(2);
+  expect(await oldEntries(page)).toHaveLength(2);
+  await button(savedWork(page), /^Continue Empty cluster/).click();
+  await expect(page.getByTestId("console-restored")).toBeVisible();
+  await expectPhoto(page, 3_000);
 });
 
 test("a tab of 2.1 keeps its what-if", async ({ page }) => {

@@ -2,6 +2,7 @@
 
 import { blockWithScript, coursePage, example, learn, start, TEMPLATE } from "./support/course.mjs";
 import { test } from "./support/fixtures.mjs";
+import { expectLargeObjectAfterReload } from "./support/storage.mjs";
 
 // In one worker, so that Firefox starts only once.
 test.describe.configure({ mode: "default" });
@@ -18,6 +19,12 @@ test("a lesson is taken to its end in Firefox", { tag: "@full" }, async ({ firef
   await learn(page);
   await page.waitForSelector('[data-testid="next-lesson"]', { visible: true });
 });
+
+test(
+  "an object of 10 MB has the same digest after a reload in Firefox",
+  { tag: "@full" },
+  ({ firefoxPage, site }) => expectLargeObjectAfterReload(firefoxPage, site),
+);
 
 test("an author's lesson in a page of another site gets its tick in Firefox", async ({
   firefoxPage: page,

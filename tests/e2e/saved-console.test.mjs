@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, enter, more, open, openTab, output, playback, rest, toEnd, visit } from "./support/page.mjs";
+import { saved } from "./support/storage.mjs";
 import { started } from "./support/wait.mjs";
 
 const notice = (page) => page.getByTestId("notice");
@@ -118,16 +119,15 @@ test("objects keep their contents, and the page says what is left out", async ({
     await recipient.close();
   });
 
-  await test.step("a file beyond the limit is named at once, and the download has it", async () => {
-    await drop(page, "big.txt", "x".repeat(600_000));
-    await expect(notice(page)).toContainText("no room for big.txt");
-    await button(notice(page), "Dismiss").click();
-    await drop(page, "bigger.txt", "x".repeat(700_000));
-    await expect(notice(page)).toContainText("no room for big.txt and bigger.txt");
-    const file = await download(page, button(notice(page), "Download"));
+  await test.step("a download names the file that it has no room for, and a reload keeps that", async () => {
+    await drop(page, "big.txt", "x".repeat(15_000_001));
+    await saved(page, "big.txt");
     await more(page, "Saved work");
-    await page.getByLabel("Open a downloaded file").setInputFiles(file);
-    await expect(restored(page)).toContainText("big.txt is now available");
+    await download(page, button(page, /^Download Empty/));
+    await expect(page.getByRole("dialog").getByRole("alert")).toHaveText(
+      "The download has no room for big.txt.",
+    );
+    await reload(page);
     await enter(page, "ls");
     await expect(lastEntry(page)).toContainText("big.txt");
   });

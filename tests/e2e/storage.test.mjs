@@ -21,6 +21,7 @@ import {
   toBeginning,
   visit,
 } from "./support/page.mjs";
+import { replaceInEntries, saved } from "./support/storage.mjs";
 import { started } from "./support/wait.mjs";
 
 /** Puts these entries into both the local storage and the session storage of the site. */
@@ -98,21 +99,15 @@ test("damaged settings count as absent, and damaged work is listed with the reas
   await expect(language(page)).toHaveValue("Python");
   await expect(page.locator("html")).not.toHaveAttribute("data-theme");
 
+  await saved(page, "Replicas");
   await page.goto("blank.html");
-  await page.evaluate(() => {
-    for (const [key, value] of Object.entries(localStorage)) {
-      localStorage[key] = value.replace(/"tab":[^,]*/, '"tab":"Radar"');
-    }
-  });
+  await replaceInEntries(page, /"tab":[^,]*/, '"tab":"Radar"');
   await visit(page, "?resume");
   await expect(cells(page), "an unknown panel is no obstacle").toHaveCount(3);
 
+  await saved(page, "Replicas");
   await page.goto("blank.html");
-  await page.evaluate(() => {
-    for (const [key, value] of Object.entries(localStorage)) {
-      localStorage[key] = value.replace(/("run":"[^"]{30})[^"]*/, "$1");
-    }
-  });
+  await replaceInEntries(page, /("run":"[^"]{30})[^"]*/, "$1");
   await visit(page, "?resume");
   await expect(failure(page)).toContainText("Your saved work cannot be restored: it is damaged");
   await visit(page, "./");

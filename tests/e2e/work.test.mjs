@@ -3,9 +3,19 @@
 import { readFileSync } from "node:fs";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { coursePage, fragment, frameOf, PLAYGROUND, TEMPLATE } from "./support/course.mjs";
-import { expect, fullUnless, test } from "./support/fixtures.mjs";
-import { button, enter, more, open, openTab, rest, visit } from "./support/page.mjs";
+import { AS_SHOWN, expect, fullUnless, test } from "./support/fixtures.mjs";
+import { button, enter, more, open, openTab, output, rest, type, visit } from "./support/page.mjs";
 import { code, paste } from "./support/program.mjs";
+import {
+  database,
+  dropNoise,
+  expectLargeObjectAfterReload,
+  expectPhoto,
+  fillDatabase,
+  putPhoto,
+  saved,
+  stallDatabase,
+} from "./support/storage.mjs";
 import { started } from "./support/wait.mjs";
 
 const EMPTY = "playground-empty.html";
@@ -37,7 +47,9 @@ function denyStorage() {
   const get = () => {
     throw new DOMException("denied", "SecurityError");
   };
-  for (const name of ["localStorage", "sessionStorage"]) Object.defineProperty(window, name, { get });
+  for (const name of ["localStorage", "sessionStorage", "indexedDB"]) {
+    Object.defineProperty(window, name, { get });
+  }
 }
 
 /** Presses a button, and returns the path of the file that it downloads. */
@@ -85,6 +97,141 @@ test("a later visit starts fresh, and continues the world and the code on reques
     await button(notice(page), "Continue").click();
     await expect(bucket(page, "mine")).toBeVisible();
   });
+});
+
+test("an object of 10 MB has the same digest after a reload", ({ page, site }) =>
+  expectLargeObjectAfterReload(page, site));
+
+test("a file outlives its tab and a download, and is stored once until its last entry goes", async ({
+  page,
+  context,
+  newVisitor,
+}) => {
+  const size = 600_000;
+  for (const bucket of ["one", "two"]) {
+    const tab = await context.newPage();
+    await open(tab, EMPTY);
+    await putPhoto(tab, size);
+    await enter(tab, `nats kv add ${bucket}`);
+    await saved(tab, `KV_${bucket}`);
+    await tab.close();
+  }
+  await open(page, EMPTY);
+  expect(await database(page)).toMatchObject({ texts: { length: 2 }, sizes: [size] });
+  await more(page, "Saved work");
+  await expect(list(page).getByRole("listitem")).toContainText([/60\d kB/, /60\d kB/]);
+  const file = await download(page, /^Download Empty/);
+  page.on("dialog", (question) => question.accept());
+  await button(list(page), /^Delete/).click();
+  await expect(list(page).getByRole("listitem")).toHaveCount(1);
+  await button(list(page), /^Continue/).click();
+  await expect(bucket(page, "one")).toBeVisible();
+  await expectPhoto(page, size);
+  await more(page, "Saved work");
+  await button(list(page), /^Delete/).click();
+  await expect(list(page)).toContainText("Nothing is saved yet", AS_SHOWN);
+  expect(await database(page)).toEqual({ texts: [], sizes: [] });
+
+  await test.step("the download outlives a reload elsewhere, even without an action", async () => {
+    const other = await newVisitor();
+    await open(other, "playground-mirror.html");
+    await more(other, "Saved work");
+    await other.getByLabel("Open a downloaded file").setInputFiles(file);
+    await saved(other, "KV_two");
+    await other.reload();
+    await started(other);
+    await openTab(other, "Console");
+    await expectPhoto(other, size);
+  });
+});
+
+test("a run that is too long for the tab is reloaded from its entry", async ({ page }) => {
+  await open(page, EMPTY);
+  await enter(page, "nats kv add mine");
+  await openTab(page, "Program");
+  await paste(page, `# first\n${"x = 1\n".repeat(60_000)}# last`);
+  await saved(page, "# last");
+  expect(await page.evaluate(() => JSON.stringify(sessionStorage).length)).toBeLessThan(1_000);
+  await page.reload();
+  await started(page);
+  await expect(bucket(page, "mine")).toBeVisible();
+  expect(await code(page)).toMatch(/^# first\nx = 1/);
+});
+
+test("an action outlives a tab that closes during its write, and a larger write asks first", async ({
+  page,
+  context,
+}) => {
+  const tab = await context.newPage();
+  await open(tab, EMPTY);
+  await enter(tab, "nats kv add one");
+  await saved(tab, "KV_one");
+  await tab.evaluate(stallDatabase);
+  const asksBeforeLeaving = () =>
+    tab.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
+  await enter(tab, "nats kv add two");
+  expect(await asksBeforeLeaving()).toBe(false);
+  await dropNoise(tab, "photo", 1_000);
+  expect(await asksBeforeLeaving()).toBe(true);
+  await type(tab, "nats kv del one\nnats kv add three");
+  await tab.getByTestId("console-question").waitFor();
+  await tab.close();
+
+  await open(page, "?resume");
+  await expect(bucket(page, "two")).toBeVisible();
+  await expect(output(page)).toContainText(/had not run.*kv del one\s+nats kv add three/s);
+  expect((await database(page)).texts).toHaveLength(1);
+  await expect.poll(() => page.evaluate(() => Object.keys(localStorage).join())).not.toContain("pending");
+});
+
+test("work that the browser has refused survives a reload, and is saved once there is room", async ({
+  page,
+}) => {
+  await page.addInitScript(fillDatabase);
+  page.on("dialog", (question) => question.accept());
+  await open(page, EMPTY);
+  await putPhoto(page, 1_000);
+  await expect(notice(page)).toContainText("storage is full");
+  await page.reload();
+  await started(page);
+  await expect(notice(page)).toContainText("storage is full");
+  await page.evaluate(() => (isFull = false));
+  await expectPhoto(page, 1_000);
+  await expect(notice(page)).toBeHidden();
+  await saved(page, "object get");
+  expect(await database(page)).toMatchObject({ texts: { length: 1 }, sizes: [1_000] });
+});
+
+test("Undo after a reload takes its command out of the console, and adds no entry", async ({ page }) => {
+  await open(page, EMPTY);
+  await enter(page, "nats stream add MINE --subjects a --defaults");
+  await enter(page, "nats stream rm MINE -f");
+  await page.reload();
+  await started(page);
+  await expect(output(page)).toContainText("stream rm MINE");
+  await button(page, "Undo").click();
+  await expect(page.locator(".stream-row", { hasText: "MINE" })).toBeVisible();
+  await expect(output(page)).toContainText("stream add MINE");
+  await expect(output(page)).not.toContainText("stream rm MINE");
+  await more(page, "Saved work");
+  await expect(list(page).getByRole("listitem")).toHaveText([/MINE/]);
+});
+
+test("a frame uses no database", async ({ page, serve, baseURL }) => {
+  await page.addInitScript(() => {
+    IDBFactory.prototype.open = () => console.error("the database was opened");
+  });
+  const iframe = `<iframe src="${baseURL}${EMPTY}" width="1200" height="800"></iframe>`;
+  const pages = { "/": coursePage(`<link rel="icon" href="data:,">${iframe}`) };
+  await page.goto((await serve({ pages })).origin);
+  const frame = await (await page.locator("iframe").elementHandle()).contentFrame();
+  await started(frame);
+  await openTab(frame, "Console");
+  await putPhoto(frame, 1_000);
+  await expect(notice(frame)).toContainText("only until you close this tab");
+  await Promise.all([frame.waitForNavigation(), frame.evaluate(() => location.reload())]);
+  await started(frame);
+  await expectPhoto(frame, 1_000);
 });
 
 test("the first work asks the browser to keep it, and the list says whether it has agreed", async ({
@@ -173,7 +320,7 @@ test("very long code is not laid out as a whole, and takes no room in the browse
   const file = { name: "a.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(work)) };
   await page.getByLabel("Open a downloaded file").setInputFiles(file);
   await expect(page.locator(".code-editor__text pre")).toHaveText(/^x = 1.*…$/s);
-  expect(await page.evaluate(() => JSON.stringify(localStorage).length)).toBeLessThan(10_000);
+  expect(JSON.stringify(await database(page)).length).toBeLessThan(10_000);
 });
 
 test("links to the editor change no draft", { tag: "@full" }, async ({ page }) => {
@@ -199,6 +346,7 @@ for (const [state, breakStorage] of Object.entries({ full: fillStorage, denied: 
     fullUnless(state === "full"),
     async ({ page }) => {
       await page.addInitScript(breakStorage);
+      await page.addInitScript(fillDatabase);
       const questions = [];
       page.on("dialog", (question) => {
         questions.push(question.type());

@@ -3,6 +3,7 @@
 import { Key } from "selenium-webdriver";
 import { learn } from "../e2e/support/course.mjs";
 import { button, enter, fault, open, publishAndRest, run, status } from "../e2e/support/page.mjs";
+import { expectLargeObjectAfterReload } from "../e2e/support/storage.mjs";
 import { started } from "../e2e/support/wait.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { statusIn } from "./support/program.mjs";
@@ -54,6 +55,9 @@ test("a link from Chromium leads to the same events", { tag: "@full" }, async ({
   await started(webkit);
   expect(await statusIn(webkit)).toEqual(made);
 });
+
+test("an object of 10 MB has the same digest after a reload", ({ webkit, site }) =>
+  expectLargeObjectAfterReload(webkit, site));
 
 test("no property of the style sheet lacks a prefix that WebKit needs", async ({ webkit, site }) => {
   await webkit.goto(`${site.url}embed.html?embed=1`);

@@ -182,6 +182,16 @@ impl ConsoleEntry {
             .unwrap_or((&self.client, &self.line))
     }
 
+    /// Returns the position up to which a run must be kept for the line to have done what its output says.
+    pub fn inputs_end(&self) -> u64 {
+        match &self.kind {
+            EntryKind::Fixed(_) => self.position,
+            EntryKind::Applied(_) | EntryKind::Handler { .. } => {
+                self.ops().last().map_or(self.position, |issued| issued.position) + 1
+            }
+        }
+    }
+
     /// Returns whether it has sent anything.
     pub fn has_ops(&self) -> bool {
         !self.ops().is_empty()

@@ -5,13 +5,13 @@
 mod open;
 
 use std::collections::BTreeMap;
+use std::future::ready;
 use std::sync::Arc;
 
 use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
-use windtunnel_lesson::limits::Limits;
 use windtunnel_model::controls::PlaygroundView;
 use windtunnel_model::lesson::LessonView;
 use windtunnel_player::host::PreparedContent;
@@ -103,12 +103,12 @@ impl Loader {
             progress: expect_context(),
             autosave: expect_context(),
         };
-        this.show(OpenTarget::from_address(options));
+        this.show_address(options.clone());
         // The author's preview changes only the fragment. Outside an embed, `boot.js` reloads for that.
         let _ = use_event_listener(window(), ev::hashchange, move |_| {
             let options = UrlOptions::read();
             if options.embed && options.markdown.is_some() {
-                this.show(OpenTarget::from_address(&options));
+                this.show_address(options);
             }
         });
         this
@@ -143,24 +143,30 @@ impl Loader {
         if self.playground.read_untracked().as_ref().is_none_or(|it| it.is_third_party) {
             return false;
         }
-        if !self.shows(file) && self.autosave.may_replace() {
-            self.player.command_what_if(WhatIf::end);
-            self.show_file(file.to_owned(), Start::Switch);
-        }
+        let file = file.to_owned();
+        spawn_local(async move {
+            if !self.shows(&file) && self.autosave.may_replace().await {
+                self.player.command_what_if(WhatIf::end);
+                self.show_file(file, Start::Switch);
+            }
+        });
         true
     }
 
     /// Continues saved work. Work in the third-party playground that is shown gets its present text.
     pub(crate) fn continue_work(self, work: SavedWork) {
-        if !self.autosave.may_replace() {
-            return;
-        }
-        let shown = self.autosave.session().filter(|it| it.label.has_content_of(&work.label));
-        self.show(match shown.and_then(|session| session.label.markdown) {
-            Some(text) => {
-                Ok(OpenTarget::new(PreparedContent::Markdown(text, 0), Start::Work(Box::new(work))))
+        spawn_local(async move {
+            if !self.autosave.may_replace().await {
+                return;
             }
-            None => OpenTarget::from_work(work),
+            let shown = self.autosave.label().filter(|label| label.has_content_of(&work.label));
+            self.show(ready(match shown.and_then(|label| label.markdown) {
+                Some(text) => {
+                    let start = Start::Work(Box::new(work));
+                    Ok(OpenTarget::new(PreparedContent::Markdown(text, 0), start))
+                }
+                None => OpenTarget::from_work(work),
+            }));
         });
     }
 
@@ -168,17 +174,19 @@ impl Loader {
     pub(crate) fn restart(self) {
         let Self { player, autosave, .. } = self;
         player.command_what_if(WhatIf::end);
-        if self.lesson.read_untracked().is_some() || !autosave.may_replace() {
+        if self.lesson.read_untracked().is_some() {
             return;
         }
-        let source = player.with_own_player(|own| own.playback().beginning());
         spawn_local(async move {
+            if !autosave.may_replace().await {
+                return;
+            }
+            let source = player.with_own_player(|own| own.playback().beginning());
             let Ok(opened) = player.opener.open(source).await else { return };
             autosave.save();
             player.reset_to(opened);
-            if let Some(session) = autosave.session() {
-                autosave.begin(Session::new(session.slot, session.label, None, true));
-                autosave.offer.set(None);
+            if let Some((slot, label)) = autosave.slot().zip(autosave.label()) {
+                autosave.begin(Session::new(slot, label, None, true), None);
             }
         });
     }
@@ -192,27 +200,25 @@ impl Loader {
 
     fn show_file(self, file: String, start: Start) {
         let address = Some(catalog::address(&file));
-        self.show(Ok(OpenTarget {
-            address,
-            ..OpenTarget::new(PreparedContent::File(file), start)
-        }));
+        let target = OpenTarget { address, ..OpenTarget::new(PreparedContent::File(file), start) };
+        self.show(ready(Ok(target)));
+    }
+
+    fn show_address(self, options: UrlOptions) {
+        self.show(async move { OpenTarget::from_address(&options).await });
     }
 
     /// Opens a target, or shows why that is not possible.
-    fn show(self, target: Result<OpenTarget, String>) {
+    fn show(self, target: impl Future<Output = Result<OpenTarget, String>> + 'static) {
         self.error.set(None);
         spawn_local(async move {
-            let Err(why) = async { self.open(target?).await }.await else { return };
-            if self.autosave.session().is_some() {
+            let Err(why) = async { self.open(target.await?).await }.await else { return };
+            if self.autosave.label().is_some() {
                 self.error.set(Some(why));
             } else {
                 self.failure.set(Some(why));
                 self.loading.set(false);
             }
         });
-    }
-
-    fn current_work(self) -> Option<SavedWork> {
-        Some(self.autosave.capture(&self.autosave.session()?, Limits::FILE).ok()?.work)
     }
 }

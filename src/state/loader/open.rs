@@ -1,6 +1,8 @@
 //! The steps of an opening: the content is fetched, the work to continue is chosen, the world is built beside
 //! the stage, and only then does it replace the one that is shown.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::limits::Limits;
@@ -10,14 +12,14 @@ use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::{LessonProgress, SavedWork, WorkLabel};
 use windtunnel_player::what_if::WhatIf;
-use windtunnel_player::{OpenError, Opened, PlayerCommand, SessionSource};
+use windtunnel_player::{Opened, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 
 use super::{Loader, OtherTab};
 use crate::browser::url_options::{UrlOptions, is_framed, is_revisit, replace_address};
-use crate::state::autosave::{Session, is_kept_by_host};
+use crate::state::autosave::{Restored, Session, is_kept_by_host};
 use crate::state::content::{Fetched, OpenTarget, Start, ThirdParty, not_restored};
-use crate::state::work_store::Slot;
+use crate::state::work_store::{self, Slot};
 
 /// Content that is ready for the stage.
 struct Loaded {
@@ -25,8 +27,8 @@ struct Loaded {
     third_party: Option<ThirdParty>,
     slot: Slot,
     label: WorkLabel,
-    /// The work that it continues.
-    work: Option<SavedWork>,
+    /// The work that it continues, and the run of that work.
+    work: Option<(SavedWork, SavedRun)>,
 }
 
 impl Loader {
@@ -56,55 +58,39 @@ impl Loader {
         let Fetched { lesson, third_party } = target.fetch(self.reviewer).await?;
         let label = WorkLabel::new(&target.content, lesson.as_deref());
         let slot = Slot::new(target.address.as_deref(), &target.content, &label);
-        let in_slot = || if is_kept_by_host() { None } else { slot.read() };
+        let in_slot = async || if is_kept_by_host() { None } else { slot.read().await };
         let mut step = 0;
         let mut kept = None;
         let work = match &target.start {
             Start::Work(work) => Some((**work).clone()),
             Start::Visit => {
                 step = lesson.as_ref().map_or(0, |lesson| self.reached_step(lesson));
-                in_slot().filter(|work| self.visit_continues(lesson.as_deref(), work))
+                in_slot().await.filter(|work| self.visit_continues(lesson.as_deref(), work))
             }
-            Start::Switch => match self.other_tabs.write_value().get_mut(&label.key) {
-                Some(tab) => {
+            Start::Switch => {
+                let tab = self.other_tabs.try_update_value(|tabs| {
+                    let tab = tabs.get_mut(&label.key)?;
                     kept = tab.opened.take();
                     Some(tab.work.clone())
+                });
+                let is_playground = lesson.as_ref().is_some_and(|it| it.is_playground);
+                match tab.flatten() {
+                    None if target.address.is_some() && is_playground => in_slot().await,
+                    work => work,
                 }
-                None if target.address.is_some()
-                    && lesson.as_ref().is_some_and(|it| it.is_playground) =>
-                {
-                    in_slot()
-                }
-                None => None,
-            },
+            }
         };
-        let opener = self.player.opener;
         let mut notice = None;
         if let Some(work) = work {
-            let restored: Result<Opened, OpenError> = match kept {
-                Some(opened) => Ok(opened),
-                None => {
-                    async {
-                        let run = work.decode_run()?;
-                        let source = SessionSource::from_saved(run.clone(), lesson.clone());
-                        let mut opened = opener.open(source).await?;
-                        opened.player.restore_console(&work.console, &run);
-                        Ok(opened)
-                    }
-                    .await
-                }
-            };
-            match restored {
-                Ok(opened) => {
+            match self.restore(work, lesson.clone(), kept).await {
+                Ok((opened, work)) => {
                     return Ok(Loaded { opened, third_party, slot, label, work: Some(work) });
                 }
-                Err(why) if matches!(target.start, Start::Work(_)) => {
-                    return Err(not_restored(why));
-                }
-                Err(why) => notice = Some(not_restored(why)),
+                Err(why) if matches!(target.start, Start::Work(_)) => return Err(why),
+                Err(why) => notice = Some(why),
             }
         }
-        let opened = opener.open(target.source(lesson, step)).await;
+        let opened = self.player.opener.open(target.source(lesson, step)).await;
         let mut opened =
             opened.map_err(|why| format!("The {} cannot be opened: {why}.", target.noun()))?;
         if let Some(notice) = notice {
@@ -112,6 +98,24 @@ impl Loader {
             opened.player.dispatch(PlayerCommand::ShowNotice(notice));
         }
         Ok(Loaded { opened, third_party, slot, label, work: None })
+    }
+
+    /// Replays work, unless its player was `kept`. The error is a sentence.
+    async fn restore(
+        self,
+        work: SavedWork,
+        lesson: Option<Arc<Lesson>>,
+        kept: Option<Opened>,
+    ) -> Result<(Opened, (SavedWork, SavedRun)), String> {
+        let work = work_store::with_contents(work).await.map_err(not_restored)?;
+        let run = work.decode_run().map_err(not_restored)?;
+        if let Some(opened) = kept {
+            return Ok((opened, (work, run)));
+        }
+        let source = SessionSource::from_saved(run.clone(), lesson);
+        let mut opened = self.player.opener.open(source).await.map_err(not_restored)?;
+        opened.player.restore_console(&work.console, &run);
+        Ok((opened, (work, run)))
     }
 
     /// Returns whether this visit goes on with the work that the tab has at its address.
@@ -158,7 +162,10 @@ impl Loader {
         let Loaded { opened, third_party, slot, label, work } = loaded;
         let player = self.player;
         let is_free_play = opened.player.playback().playthrough().is_none();
-        let session = Session::new(slot, label, work.as_ref(), opened.is_complete);
+        let (work, run) = work.unzip();
+        let branch = opened.player.playback().branch();
+        let restored = work.as_ref().zip(run).map(|(work, run)| Restored { work, run, branch });
+        let session = Session::new(slot, label, restored, opened.is_complete);
         self.replace_player(opened);
         self.failure.set(None);
         self.third_party.set(third_party);
@@ -192,16 +199,17 @@ impl Loader {
             }
         }
         if !is_kept_by_host() {
-            self.drafts.load(work.map(|work| work.programs).unwrap_or_default(), &session.label);
-        } else if self.autosave.session().is_none() {
+            let programs = work.as_ref().map(|work| work.programs.clone());
+            self.drafts.load(programs.unwrap_or_default(), &session.label);
+        } else if self.autosave.label().is_none() {
             self.drafts.load(session.slot.read_programs(), &session.label);
         }
         if let Some(link) = comparison {
             player.command_what_if(|what_if, stage| what_if.open_link(stage, &link));
         }
-        self.autosave.begin(session);
-        if matches!(target.start, Start::Work(_)) {
-            self.autosave.offer.set(None);
+        self.autosave.begin(session, work.as_ref());
+        if !matches!(target.start, Start::Work(_)) {
+            self.autosave.offer_earlier_work();
         }
     }
 
@@ -211,7 +219,7 @@ impl Loader {
             self.player.command_what_if(WhatIf::end);
         }
         self.autosave.save();
-        let work = self.current_work();
+        let work = self.autosave.current_work();
         let left = self.player.replace_player(opened);
         let mut tabs = self.other_tabs.write_value();
         if let Some(playground) = left.player.playback().playground()

@@ -33,12 +33,20 @@ export class WebKitPage {
   }
 
   /** Loads an address, and leaves all frames. */
-  async goto(address) {
+  goto(address) {
+    return this.#load(() => this.#driver.get(address));
+  }
+
+  reload() {
+    return this.#load(() => this.#driver.navigate().refresh());
+  }
+
+  async #load(navigate) {
     await this.leaveFrames();
     await this.evaluate(() => {
       globalThis.isOldPage = true;
     });
-    await this.#driver.get(address);
+    await navigate();
     // On a busy machine, the driver can answer before the page has loaded.
     await this.waitForFunction(() => !globalThis.isOldPage && document.readyState === "complete");
   }

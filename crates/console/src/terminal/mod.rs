@@ -93,6 +93,15 @@ impl Terminal {
         self.waiting.len()
     }
 
+    /// Returns the commands that have yet to run, including one that has stopped to ask.
+    pub fn commands_to_run(&self) -> impl Iterator<Item = &str> {
+        let asking = match &self.current {
+            Some((command, Phase::Asking(_) | Phase::Answered(_))) => Some(command),
+            Some((_, Phase::Running(..))) | None => None,
+        };
+        asking.into_iter().chain(&self.waiting).map(|command| command.text.as_str())
+    }
+
     /// Returns whether a command can start.
     pub fn is_ready(&self) -> bool {
         match &self.current {

@@ -112,6 +112,19 @@ impl SavedRun {
         self
     }
 
+    /// Adds contents that were stored beside the run. Their digests are trusted.
+    #[must_use]
+    pub fn with_stored_contents(mut self, files: &[Arc<File>]) -> Self {
+        self.files.0.extend(files.iter().map(|file| (file.digest.clone(), Arc::clone(file))));
+        self.attach_contents();
+        self
+    }
+
+    /// Removes the contents from the run's text, and returns them as files without names.
+    pub fn take_contents(&mut self) -> Vec<Arc<File>> {
+        std::mem::take(&mut self.files).0.into_values().collect()
+    }
+
     /// Returns a file with this name and the content of this digest, if the run has that content.
     pub fn file(&self, name: &str, digest: &str) -> Option<Arc<File>> {
         self.files.named(name, digest).map(Arc::new)

@@ -4,6 +4,8 @@ use crate::format::size::MAX_BYTES;
 
 /// The most clients that a link or saved work may add. Those that are removed again stay in the world.
 pub(crate) const MAX_ADDED_CLIENTS: usize = 1_000;
+/// The most bytes of the label of a press. It is compared at each step of a replay.
+pub(crate) const MAX_LABEL_BYTES: usize = 1_000;
 /// The most bytes that a connection from outside gets in one input of a link. They are all parsed at once.
 pub(crate) const MAX_WIRE_BYTES: usize = 64 << 10;
 
@@ -24,12 +26,9 @@ pub struct Limits {
 impl Limits {
     /// A share link, which must pass through browsers, mail and chat.
     pub const LINK: Self = Self { chars: 65_536, bytes: 4_000_000, steps: 2_000_000, turns: 2_000 };
-    /// Work that this browser has saved. Two of them fit into its storage. A watcher of nats-py takes four
-    /// turns a second, so the turns are enough for two watchers and an hour.
+    /// Work in the browser or in a download. A watcher of nats-py takes four turns a second, so the turns are
+    /// enough for two watchers and three hours.
     pub const SAVED: Self =
-        Self { chars: 1_000_000, bytes: 8_000_000, steps: u64::MAX, turns: 30_000 };
-    /// Work that is downloaded as a file, also if it is too large for the browser's storage.
-    pub const FILE: Self =
         Self { chars: 30_000_000, bytes: 30_000_000, steps: u64::MAX, turns: 100_000 };
     /// The state of an embed, which must fit into `cmi.suspend_data` of SCORM 1.2.
     pub const HOST_STATE: Self = Self { chars: 4_096, ..Self::LINK };

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::BranchId;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 use windtunnel_text::list;
@@ -20,23 +21,27 @@ const MAX_NAMED_FILES: usize = 3;
 pub struct Capture {
     /// The work, with its run, its streams and its console.
     pub work: SavedWork,
+    /// The run of `work`, without the contents of files.
+    pub run: SavedRun,
+    /// The branch from which the run was taken.
+    pub branch: BranchId,
+    /// The branches that *Undo* has left, and to which *Redo* would lead back.
+    pub undone: Vec<BranchId>,
     /// The part that exceeds the limits, if any.
     pub omission: Option<SaveError>,
 }
 
 impl Capture {
-    /// Takes as much of a player's work as fits into the limits.
+    /// Takes as much of a player's work as fits into the limits of saved work.
     ///
     /// # Errors
-    /// The run does not fit, even without its files and programs.
-    pub fn new(player: &Player, limits: Limits) -> Result<Self, FormatError> {
-        let run = player.save(limits);
+    /// The run does not fit, even without its programs.
+    pub fn new(player: &Player) -> Result<Self, FormatError> {
+        let run = player.save(Limits::SAVED);
         let console_files: Vec<_> = player.console_files().take(MAX_FILES).cloned().collect();
-        let files = [run.input_files(), console_files.clone()].concat();
-        let run = run.with_contents(&files, limits);
         let console = SavedConsole {
-            history: fitting_history(player.console_history(), limits),
-            transcript: player.console_transcript(),
+            history: fitting_history(player.console_history()),
+            transcript: player.console_transcript(&run),
             settings: player.console_settings(),
             files: console_files
                 .iter()
@@ -44,22 +49,26 @@ impl Capture {
                 .collect(),
         };
 
-        let mut omitted = omitted_files(&files, &run);
-        omitted.extend(player.console_files().skip(MAX_FILES).cloned());
+        let omitted: Vec<_> = player.console_files().skip(MAX_FILES).cloned().collect();
         let omission = if run.has_only_code {
             Some(SaveError::OnlyCode)
         } else if !omitted.is_empty() {
-            let downloadable = Limits::FILE.fitting_files(&files);
-            let fits_download = omitted.iter().all(|file| downloadable.contains(file));
-            Some(SaveError::Files { names: names(&omitted), fits_download })
+            Some(SaveError::Files(names(&omitted)))
         } else if console.history.len() < player.console_history().len() {
             Some(SaveError::History)
         } else {
             None
         };
-        let run = run.encode_within(limits)?;
-        let streams = player.playback().stream_names();
-        Ok(Self { work: SavedWork { run, streams, console, ..SavedWork::default() }, omission })
+        let playback = player.playback();
+        let mut work = SavedWork {
+            run: run.encode_within(Limits::SAVED)?,
+            streams: playback.stream_names(),
+            console,
+            ..SavedWork::default()
+        };
+        work.add_contents([run.input_files(), console_files].concat());
+        let (branch, undone) = (playback.branch(), playback.undone_branches());
+        Ok(Self { work, run, branch, undone, omission })
     }
 }
 
@@ -97,7 +106,7 @@ impl SharedRun {
 }
 
 /// Returns the files that have bytes, but whose contents the run lacks.
-fn omitted_files(files: &[Arc<File>], run: &SavedRun) -> Vec<Arc<File>> {
+pub(super) fn omitted_files(files: &[Arc<File>], run: &SavedRun) -> Vec<Arc<File>> {
     let is_omitted =
         |file: &&Arc<File>| file.bytes.is_some() && run.file(&file.name, &file.digest).is_none();
     files.iter().filter(is_omitted).cloned().collect()
@@ -119,7 +128,7 @@ pub fn own_files_notice(own_files: &BTreeSet<String>) -> Option<String> {
 }
 
 /// Returns the names of files as a phrase, such as "a.png, b.png, c.png and 2 more".
-fn names(files: &[Arc<File>]) -> String {
+pub(super) fn names(files: &[Arc<File>]) -> String {
     let all: BTreeSet<&str> = files.iter().map(|file| file.name.as_str()).collect();
     let mut named: Vec<String> =
         all.iter().take(MAX_NAMED_FILES).map(|&it| it.to_owned()).collect();

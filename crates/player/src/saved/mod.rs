@@ -1,6 +1,7 @@
 //! What the browser keeps between visits, and the rules for changing it. The page only stores it, as JSON.
 
 mod capture;
+mod contents;
 mod entries;
 mod programs;
 mod progress;
@@ -12,7 +13,8 @@ use windtunnel_lesson::saved_run::FormatError;
 
 pub use crate::player::saved_console::{SavedConsole, TranscriptEntry};
 pub use capture::{Capture, SharedRun, own_files_notice};
-pub use entries::{EarlierEntries, StoredEntry};
+pub use contents::PackedWork;
+pub use entries::{EntryWrite, OwnEntries, Placement, StoredEntry};
 pub use programs::{ProgramDraft, ProgramDrafts};
 pub use progress::{CourseProgress, LessonProgress};
 pub use work::{CUSTOM_TITLE, SavedWork, Stamp, WorkLabel};
@@ -39,18 +41,9 @@ pub enum SaveError {
     /// The comparison of two runs is too large, or the browser has refused it.
     #[error("This comparison cannot be saved. After a reload, choose the what-if again.")]
     WhatIf,
-    /// The run is saved, but not the contents of some of the user's files.
-    #[error(
-        "There is no room for {names} in your saved work{}. After a reload, the console no longer has \
-         such a file, and an object made from it has random bytes.",
-        if *fits_download { ", but there is in a download" } else { "" }
-    )]
-    Files {
-        /// The names of the files, as a phrase.
-        names: String,
-        /// True if a download has room for all of those files.
-        fits_download: bool,
-    },
+    /// The run is saved, but the console has more files than saved work lists. This phrase names the rest.
+    #[error("The console has too many files to save. After a reload, it no longer has {0}.")]
+    Files(String),
     /// The run is saved, but not all of the console's history.
     #[error(
         "The console's history is too long to save. A reload loses its longest or oldest commands."
@@ -70,13 +63,13 @@ impl SaveError {
     /// Returns whether a user who has dismissed `dismissed` knows of this problem too. Another file is news.
     pub fn repeats(&self, dismissed: &Self) -> bool {
         match self {
-            Self::Files { .. } => self == dismissed,
+            Self::Files(_) => self == dismissed,
             _ => discriminant(self) == discriminant(dismissed),
         }
     }
 
     /// Returns whether a download would keep what is not saved.
     pub const fn offers_download(&self) -> bool {
-        !matches!(self, Self::WhatIf | Self::Files { fits_download: false, .. })
+        matches!(self, Self::Storage | Self::EmbedState | Self::Framed)
     }
 }

@@ -4,7 +4,11 @@
 //! In the browser, each piece has an entry of its own. Only the user's action creates one, only the tab that
 //! continues it changes it, and only the user deletes it. So no link can replace or evict any.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
+use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::Digest;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::model::topology_texts;
@@ -25,6 +29,10 @@ const MAX_NAMED_STREAMS: usize = 3;
 const MAX_DRAFTS: usize = 1_000;
 /// The most bytes of the name of such a draft.
 const MAX_DRAFT_NAME_BYTES: usize = 128;
+/// The most bytes of all those drafts, as JSON.
+const MAX_CODE_BYTES: usize = 8_000_000;
+/// The most bytes of work that each save copies to Web Storage, which blocks the page and has little room.
+const MAX_SMALL_BYTES: usize = 300_000;
 
 /// A piece of work, as JSON.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +40,12 @@ pub struct SavedWork {
     /// The text of its [`SavedRun`], which also has the version of the format. A list of work does not unpack
     /// it.
     pub run: String,
+    /// The sizes of the contents that are stored beside the run, by their digests.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub files: BTreeMap<String, u64>,
+    /// Those contents, once they are loaded.
+    #[serde(skip)]
+    pub contents: Vec<Arc<File>>,
     /// The content in which it was made.
     pub label: WorkLabel,
     /// The names of its streams, by which the user can tell it from other work.
@@ -60,9 +74,9 @@ pub struct WorkLabel {
     title: String,
     /// A name by which a later visit to the same content finds the work.
     pub key: String,
-    /// The key that work in format 6 has for the same content, if that differs.
+    /// The keys that earlier versions gave to work in the same content.
     #[serde(skip)]
-    pub format_6_key: Option<String>,
+    pub former_keys: Vec<String>,
     /// True if the work began with a link or a file, which may be anyone's.
     pub is_from_link: bool,
     /// The text of a third-party lesson or playground.
@@ -72,10 +86,20 @@ pub struct WorkLabel {
 /// An entry in the browser, as a tab has last seen it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stamp {
-    /// The end of its storage key.
+    /// Its key.
     pub id: String,
     /// The time of the user's last change, in milliseconds since 1970.
     pub changed_at: u64,
+    /// A random name of the visit that has made that change. Versions 2.1 and 2.2 wrote none.
+    #[serde(default)]
+    pub writer: String,
+}
+
+impl Stamp {
+    /// Returns whether both stand for one change, under whichever key that was stored.
+    pub(super) fn is_same_change(&self, other: &Self) -> bool {
+        (self.changed_at, &self.writer) == (other.changed_at, &other.writer)
+    }
 }
 
 impl WorkLabel {
@@ -87,18 +111,17 @@ impl WorkLabel {
             PreparedContent::File(name) => Self { key: name.clone(), ..label },
             PreparedContent::World(topology) => {
                 let [key, old_key] = topology_texts(topology).map(|json| digest(0, &json));
-                Self { key, format_6_key: Some(old_key), ..label }
+                Self { key, former_keys: vec![old_key], ..label }
             }
             // Another version would encode the same run as another text.
             PreparedContent::Link(_, text) => {
                 Self { key: digest(0, text), is_from_link: true, ..label }
             }
             PreparedContent::Markdown(text, _) => {
-                let key = digest(lesson.map_or(0, |lesson| lesson.outline), title);
-                let format_6_key = lesson.map(|lesson| digest(lesson.format_6_outline, title));
+                let outlines = lesson.into_iter().flat_map(|it| [it.outline, it.format_6_outline]);
                 Self {
-                    key,
-                    format_6_key,
+                    key: lesson.map_or_else(|| digest(0, title), |lesson| lesson.file.to_string()),
+                    former_keys: outlines.map(|outline| digest(outline, title)).collect(),
                     is_from_link: true,
                     markdown: Some(text.clone()),
                     ..label
@@ -109,7 +132,7 @@ impl WorkLabel {
 
     /// Returns whether stored work with the label `stored` was made in the same content.
     pub fn has_content_of(&self, stored: &Self) -> bool {
-        self.key == stored.key || self.format_6_key.as_ref() == Some(&stored.key)
+        self.key == stored.key || self.former_keys.contains(&stored.key)
     }
 
     /// Returns the name of the work in a list.
@@ -129,14 +152,17 @@ fn digest(seed: u64, text: &str) -> String {
 }
 
 impl SavedWork {
-    /// Reads a file that was downloaded. It may be anyone's, so it gets an entry only when the user acts.
+    /// Reads a file that was downloaded. It may be anyone's, so it gets an entry only when the user acts, or
+    /// if the tab has no room to keep it for a reload.
     ///
     /// # Errors
     /// The reason why it cannot be opened, as a clause.
     pub fn from_file(json: &str) -> Result<Self, String> {
         let work: Self =
             serde_json::from_str(json).map_err(|_| FormatError::Unknown.to_string())?;
-        work.decode_run().map_err(|why| why.to_string())?;
+        // A file must not name contents that this browser has stored for other work.
+        let work = Self { files: BTreeMap::new(), ..work };
+        let work = work.unpacked().map_err(|why| why.to_string())?;
         work.console.check_size()?;
         if work.programs.all.len() > MAX_DRAFTS {
             return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
@@ -146,12 +172,10 @@ impl SavedWork {
             return Err(format!("a program name can be at most {MAX_DRAFT_NAME_BYTES} bytes"));
         }
         let programs = serde_json::to_string(&work.programs).unwrap_or_default();
-        if programs.len() > Limits::SAVED.bytes {
-            return Err(format!(
-                "its code is too long: the limit is {} bytes",
-                Limits::SAVED.bytes
-            ));
+        if programs.len() > MAX_CODE_BYTES {
+            return Err(format!("its code is too long: the limit is {MAX_CODE_BYTES} bytes"));
         }
+        let has_changes = !work.fits_tab();
         Ok(Self {
             label: WorkLabel {
                 markdown: work.label.markdown,
@@ -159,17 +183,32 @@ impl SavedWork {
                 ..WorkLabel::default()
             },
             stamp: None,
-            has_changes: false,
+            has_changes,
             ..work
         })
     }
 
-    /// Decodes its run.
+    /// Returns its JSON, which lacks [`Self::contents`].
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+
+    /// Returns whether its JSON is small enough for Web Storage.
+    pub fn is_small(&self) -> bool {
+        self.run.len() <= MAX_SMALL_BYTES && self.to_json().len() <= MAX_SMALL_BYTES
+    }
+
+    /// Returns whether its files are that small too, so that a tab can keep it without an entry.
+    pub fn fits_tab(&self) -> bool {
+        self.file_bytes() <= MAX_SMALL_BYTES as u64 && self.is_small()
+    }
+
+    /// Decodes its run, with the contents that are loaded.
     ///
     /// # Errors
-    /// The run has an unknown format, is damaged, or exceeds the limits of a file.
+    /// The run has an unknown format, is damaged, or exceeds the limits of saved work.
     pub fn decode_run(&self) -> Result<SavedRun, FormatError> {
-        SavedRun::decode_within(&self.run, Limits::FILE)
+        Ok(SavedRun::decode_within(&self.run, Limits::SAVED)?.with_stored_contents(&self.contents))
     }
 
     /// Returns the content in which it continues.
@@ -203,38 +242,6 @@ impl SavedWork {
         parts.join(", ")
     }
 
-    /// Checks that its code leaves room in the browser for other work.
-    ///
-    /// # Errors
-    /// The limit that it exceeds.
-    pub fn check_code_size(&self) -> Result<(), FormatError> {
-        Ok(Limits::SAVED
-            .check_length(&serde_json::to_string(&self.programs).unwrap_or_default())?)
-    }
-
-    /// Returns the stamp with which to write it to the browser; none if it must not be written. `stored` is
-    /// what its entry holds now, and `new` the stamp of a new entry.
-    pub fn next_stamp(&self, stored: Option<Self>, new: Stamp) -> Option<Stamp> {
-        // The entry stays as it is if another tab has changed it, or if it holds something that this lacks.
-        let continued = stored.filter(|it| it.stamp == self.stamp && !self.drops_part_of(it));
-        let own = continued.and_then(|stored| stored.stamp);
-        if !self.has_changes {
-            return own;
-        }
-        Some(Stamp { id: own.map_or(new.id, |own| own.id), changed_at: new.changed_at })
-    }
-
-    /// Returns whether saving it in place of earlier work would lose some of that one's run.
-    fn drops_part_of(&self, earlier: &Self) -> bool {
-        if self.run == earlier.run {
-            return false;
-        }
-        match (self.decode_run(), earlier.decode_run()) {
-            (Ok(now), Ok(then)) => now.drops_part_of(&then),
-            _ => true,
-        }
-    }
-
     /// Returns the work that *Continue your last session* opens, of a list with the latest first. Trying
     /// someone's link does not push the user's own work out of that place.
     pub fn last(all: &[Self]) -> Option<&Self> {
@@ -262,44 +269,6 @@ mod tests {
     use crate::player::tests::support::*;
     use crate::sample_lesson::small_lesson;
 
-    fn stamp(id: &str, changed_at: u64) -> Stamp {
-        Stamp { id: id.to_owned(), changed_at }
-    }
-
-    #[test]
-    fn only_an_action_creates_an_entry_and_only_its_own_tab_changes_it() {
-        let next = |own, stored: Option<Stamp>, has_changes| {
-            let work = SavedWork { stamp: own, has_changes, ..SavedWork::default() };
-            let stored = stored.map(|it| SavedWork { stamp: Some(it), ..SavedWork::default() });
-            work.next_stamp(stored, stamp("new", 9))
-        };
-        let own = || Some(stamp("a", 1));
-        assert_eq!(next(None, None, false), None);
-        assert_eq!(next(None, None, true), Some(stamp("new", 9)));
-        assert_eq!(next(own(), own(), false), own());
-        assert_eq!(next(own(), own(), true), Some(stamp("a", 9)));
-        for changed_or_deleted in [Some(stamp("a", 2)), None] {
-            assert_eq!(next(own(), changed_or_deleted.clone(), false), None);
-            assert_eq!(next(own(), changed_or_deleted, true), Some(stamp("new", 9)));
-        }
-    }
-
-    #[test]
-    fn an_action_in_the_past_leaves_the_entry_with_the_later_actions() {
-        let mut player = open_playground("empty");
-        let enter = |player: &mut Player, line| {
-            player.play_line(line);
-            let run = player.save(Limits::SAVED).encode();
-            SavedWork { run, stamp: Some(stamp("a", 1)), has_changes: true, ..SavedWork::default() }
-        };
-        let first = enter(&mut player, "nats kv add one");
-        let second = enter(&mut player, "nats kv add two");
-        assert_eq!(second.next_stamp(Some(first), stamp("new", 2)), Some(stamp("a", 2)));
-        player.dispatch(PlayerCommand::Undo);
-        let other = enter(&mut player, "nats stream ls");
-        assert_eq!(other.next_stamp(Some(second), stamp("new", 2)), Some(stamp("new", 2)));
-    }
-
     #[test]
     fn taking_a_step_again_leaves_the_entry_with_the_learners_actions() {
         let mut player = Player::for_lesson(small_lesson()).unwrap();
@@ -322,9 +291,9 @@ mod tests {
         let mut player = Player::for_lesson(playground(TEMPLATE)).unwrap();
         player.play_line("nats kv add mine");
         let run = player.save(Limits::SAVED).encode();
-        let work = SavedWork { run, stamp: Some(stamp("a", 1)), ..SavedWork::default() };
+        let work = SavedWork { run, stamp: Some(Stamp::default()), ..SavedWork::default() };
         let read = SavedWork::from_file(&serde_json::to_string(&work).unwrap()).unwrap();
-        assert_eq!(read.next_stamp(Some(work), stamp("new", 2)), None, "a file is not stored");
+        assert_eq!((&read.stamp, read.has_changes), (&None, false), "a file is not stored");
 
         let changed = playground(&TEMPLATE.replace("topology:", "seed: 77\ntopology:"));
         assert_ne!(changed.topology.seed, player.world().topology().seed);
@@ -366,7 +335,7 @@ mod tests {
 
     #[test]
     fn a_file_with_an_overlong_program_name_is_refused() {
-        let run = open_playground("empty").save(Limits::FILE).encode();
+        let run = open_playground("empty").save(Limits::SAVED).encode();
         let mut work = SavedWork { run, ..SavedWork::default() };
         work.programs.show("x".repeat(5_000));
         let why = SavedWork::from_file(&serde_json::to_string(&work).unwrap()).unwrap_err();

@@ -10,7 +10,9 @@ pub(crate) mod saved;
 use std::sync::Arc;
 
 use windtunnel_console::Drive;
-use windtunnel_console::{ConsoleEntry, LineHistory, Output, Session, Terminal, abridged};
+use windtunnel_console::{
+    CommandState, ConsoleEntry, LineHistory, Output, Session, Terminal, abridged,
+};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::world::Input;
 use windtunnel_model::{Caption, CaptionSpan};
@@ -21,6 +23,11 @@ use crate::player::runner::Runner;
 use crate::player::runner::modes::Mode;
 use crate::player::timeline::Timeline;
 use saved::{TranscriptEntry, recent_transcript};
+
+/// The last line of a saved command that was still running. Its further requests are never sent.
+const NOT_ENDED: &str = "This command had not ended when the work was saved.";
+/// The line above the saved commands that had not started.
+const NOT_RUN: &str = "These commands had not run when the work was saved:";
 
 /// A line that has started, but has not reached the world yet.
 #[derive(Debug)]
@@ -36,8 +43,6 @@ pub(super) struct StartedLine {
 pub(super) struct Console {
     /// The lines typed before.
     lines: LineHistory,
-    /// The transcript of saved work that was restored. The lines of the timeline follow it.
-    restored: Vec<TranscriptEntry>,
     /// The number of lines and files that the user has given to the console.
     changes: u64,
 }
@@ -58,39 +63,60 @@ impl Console {
         self.lines.lines()
     }
 
-    pub(super) fn restored_transcript(&self) -> &[TranscriptEntry] {
-        &self.restored
-    }
-
-    /// Returns the end of the transcript, with the output that each line has at the end of its branch.
-    pub(super) fn transcript(&self, timeline: &Timeline) -> Vec<TranscriptEntry> {
-        // The replay of a presentation prints its lines again.
-        if timeline.presentation().is_some() {
-            return self.restored.clone();
-        }
-        let (console, world) = (timeline.console(), timeline.history().head());
-        let typed = console.entries().iter().rev();
-        let typed = typed.map(|entry| as_plain_text(entry, console.render(entry, world)));
-        recent_transcript(typed.chain(self.restored.iter().rev().cloned()))
-    }
-
-    /// Replaces the history, and the transcript above the lines of the timeline.
-    pub(super) fn restore(&mut self, history: &[String], transcript: &[TranscriptEntry]) {
+    /// Replaces the history.
+    pub(super) fn restore_history(&mut self, history: &[String]) {
         self.lines = LineHistory::default();
         for line in history {
             self.lines.push(line);
         }
-        self.restored = recent_transcript(transcript.iter().rev().cloned());
     }
 }
 
-fn as_plain_text(entry: &ConsoleEntry, output: Output) -> TranscriptEntry {
+/// Returns the end of the transcript, with the output that each line has at the end of its branch, and the
+/// commands that have yet to run. With `has_only_code`, the saved run ends where its first program starts.
+pub(super) fn transcript(
+    playback: &Playback,
+    runner: &Runner,
+    has_only_code: bool,
+) -> Vec<TranscriptEntry> {
+    let Playback { timeline, terminal, .. } = playback;
+    // The replay of a presentation prints its lines again.
+    if timeline.presentation().is_some() {
+        return timeline.restored_transcript().to_vec();
+    }
+    let (console, world) = (timeline.console(), timeline.history().head());
+    let actions = timeline.inputs().iter().filter(|logged| !logged.input.is_reply());
+    let positions: Vec<u64> = actions.map(|logged| logged.position).collect();
+    let first_reply = timeline.inputs().iter().position(|logged| logged.input.is_reply());
+    let kept = first_reply.filter(|_| has_only_code).unwrap_or(positions.len());
+
+    let to_run: Vec<&str> = terminal.commands_to_run().chain(runner.waiting_texts()).collect();
+    let remark = (!to_run.is_empty()).then(|| TranscriptEntry {
+        typed: String::new(),
+        output: format!("{NOT_RUN}\n{}", to_run.join("\n")),
+        actions: Some(kept),
+    });
+    let typed = console.entries().iter().rev().map(|entry| {
+        let actions = positions.partition_point(|position| *position < entry.inputs_end());
+        as_plain_text(entry, console.render(entry, world), actions)
+    });
+    let restored = timeline.restored_transcript().iter().rev().cloned();
+    let all = remark.into_iter().chain(typed).chain(restored);
+    recent_transcript(all.filter(|entry| entry.actions <= Some(kept)))
+}
+
+fn as_plain_text(entry: &ConsoleEntry, output: Output, actions: usize) -> TranscriptEntry {
     let typed = match entry.prompt() {
         (_, "") => String::new(),
         (_, line) if entry.is_answer => format!("? {line}"),
         (client, line) => format!("{client}> {line}"),
     };
-    TranscriptEntry { typed, output: Output { lines: abridged(output.lines), ..output }.text() }
+    let has_ended = matches!(output.state, CommandState::Done | CommandState::Failed);
+    let mut output = Output { lines: abridged(output.lines), ..output }.text();
+    if !has_ended {
+        output = format!("{}\n{NOT_ENDED}", output.trim_end()).trim_start_matches('\n').to_owned();
+    }
+    TranscriptEntry { typed, output, actions: Some(actions) }
 }
 
 /// Returns the caption for the console's open question, unless the user has turned to something else.

@@ -2,13 +2,15 @@
 //!
 //! All of it is data. Restoring it runs no line, and the transcript is shown as plain text.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_console::SessionSettings;
 use windtunnel_engine::client::object::{File, MAX_SIZE};
-use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
+
+pub use crate::player::timeline::transcript::TranscriptEntry;
 
 /// The most entries of a transcript that are kept.
 const MAX_TRANSCRIPT_ENTRIES: usize = 100;
@@ -16,6 +18,8 @@ const MAX_TRANSCRIPT_ENTRIES: usize = 100;
 const MAX_ENTRY_BYTES: usize = 20_000;
 /// The most bytes of all those entries.
 const MAX_TRANSCRIPT_BYTES: usize = 100_000;
+/// The most bytes of the history.
+pub(crate) const MAX_HISTORY_BYTES: usize = 6_000_000;
 /// The most files that are kept.
 pub(crate) const MAX_FILES: usize = 1_000;
 /// The most bytes of the contexts and the names of the files in a download, as JSON.
@@ -32,16 +36,6 @@ pub struct SavedConsole {
     pub(crate) settings: SessionSettings,
     /// The files that lines can name. The run has their contents, because its inputs share them.
     pub(crate) files: Vec<SavedFile>,
-}
-
-/// A command with its output, as plain text.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct TranscriptEntry {
-    /// The prompt and the command; empty if the output is a remark of the console.
-    pub typed: String,
-    /// The lines that were printed.
-    pub output: String,
 }
 
 /// A file of the console, without its content.
@@ -72,7 +66,11 @@ impl SavedConsole {
         let mut files: Vec<_> = named.filter_map(|it| run.file(&it.name, &it.digest)).collect();
         // A program's worker gets a copy of each file, and a download may name one content many times.
         let mut total = 0;
+        let mut digests = BTreeSet::new();
         files.retain(|file| {
+            if digests.insert(file.digest.clone()) {
+                return true;
+            }
             total += file.size;
             total <= MAX_SIZE
         });
@@ -80,9 +78,9 @@ impl SavedConsole {
     }
 }
 
-/// Returns the lines of a history that fit into the limits, in their order. Later lines have priority.
-pub(crate) fn fitting_history(lines: &[String], limits: Limits) -> Vec<String> {
-    let mut room = limits.chars / 5;
+/// Returns the lines of a history that fit into its limit, in their order. Later lines have priority.
+pub(crate) fn fitting_history(lines: &[String]) -> Vec<String> {
+    let mut room = MAX_HISTORY_BYTES;
     let mut fitting = Vec::new();
     for line in lines.iter().rev() {
         if let Some(rest) = room.checked_sub(line.len()) {
@@ -95,7 +93,7 @@ pub(crate) fn fitting_history(lines: &[String], limits: Limits) -> Vec<String> {
 }
 
 /// Returns the end of a transcript, oldest first, given its entries with the latest first.
-pub(super) fn recent_transcript(
+pub(crate) fn recent_transcript(
     latest_first: impl Iterator<Item = TranscriptEntry>,
 ) -> Vec<TranscriptEntry> {
     let mut total = 0;

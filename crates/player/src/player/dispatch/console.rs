@@ -7,14 +7,15 @@ use std::sync::Arc;
 use windtunnel_console::{Question, SessionSettings};
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::Span;
-use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 
 use super::actions::Action;
 use crate::player::Player;
 use crate::player::command::{PlayerCommand, Request};
-use crate::player::console::saved::{SavedConsole, TranscriptEntry, fitting_history};
-use crate::player::console::{StartedLine, cancel_commands};
+use crate::player::console::saved::{
+    SavedConsole, TranscriptEntry, fitting_history, recent_transcript,
+};
+use crate::player::console::{StartedLine, cancel_commands, transcript};
 
 impl Player {
     /// Takes a text that the user has typed or pasted: commands, or the answer to a question.
@@ -87,7 +88,9 @@ impl Player {
 impl Player {
     /// Gives the console the state that was saved with `run`, after that run was opened.
     pub fn restore_console(&mut self, saved: &SavedConsole, run: &SavedRun) {
-        self.console.restore(&fitting_history(&saved.history, Limits::FILE), &saved.transcript);
+        self.console.restore_history(&fitting_history(&saved.history));
+        let transcript = recent_transcript(saved.transcript.iter().rev().cloned());
+        self.playback.timeline.restore_transcript(transcript);
         let files = saved.files_in(run);
         let listed = saved.files.iter().map(|file| (file.name.as_str(), file.digest.as_str()));
         let settings = saved.settings.clone().with_own_files(listed);
@@ -99,9 +102,9 @@ impl Player {
         }
     }
 
-    /// Returns the transcript that [`Self::restore_console`] has restored.
+    /// Returns the lines that [`Self::restore_console`] has restored, as far as this branch has their inputs.
     pub fn restored_transcript(&self) -> &[TranscriptEntry] {
-        self.console.restored_transcript()
+        self.playback.timeline.restored_transcript()
     }
 
     /// Returns a number that grows with each line and each file that the user gives to the console.
@@ -118,8 +121,8 @@ impl Player {
         self.console.history()
     }
 
-    pub(crate) fn console_transcript(&self) -> Vec<TranscriptEntry> {
-        self.console.transcript(&self.playback.timeline)
+    pub(crate) fn console_transcript(&self, run: &SavedRun) -> Vec<TranscriptEntry> {
+        transcript(&self.playback, &self.runner, run.has_only_code)
     }
 
     pub(crate) fn console_settings(&self) -> SessionSettings {

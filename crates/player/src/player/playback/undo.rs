@@ -141,6 +141,16 @@ impl UndoStack {
 }
 
 impl Playback {
+    /// Returns the current branch.
+    pub fn branch(&self) -> BranchId {
+        self.timeline.branch()
+    }
+
+    /// Returns the branches that undos have left, as long as *Redo* leads back to them.
+    pub(crate) fn undone_branches(&self) -> Vec<BranchId> {
+        self.undo.redo.iter().filter(|it| it.fork.is_some()).map(|it| it.left.branch).collect()
+    }
+
     /// Ends an undo that has led from `left` to the moment of `undone`, where the cursor must be.
     pub(crate) fn complete_undo(&mut self, undone: UndoEntry, left: UndoEntry) {
         let has_later_inputs =

@@ -104,6 +104,14 @@ impl Runner {
             || matches!(self.mode, Mode::Clock(_) | Mode::Highlights(_) | Mode::Lookahead(_))
     }
 
+    /// Returns the texts for the console among the requests that wait.
+    pub(super) fn waiting_texts(&self) -> impl Iterator<Item = &str> {
+        self.requests.iter().filter_map(|request| match request {
+            Request::Line(text) | Request::Text(text) => Some(text.as_str()),
+            Request::Command(_) | Request::File(_) => None,
+        })
+    }
+
     /// Returns the number of requests that wait for the current one.
     pub(super) fn waiting_requests(&self) -> usize {
         self.requests.len()

@@ -103,8 +103,8 @@ pub(crate) fn with_other_digest(run: &SavedRun, pointer: &str) -> SavedRun {
 }
 
 fn from_json(json: &Value) -> SavedRun {
-    let text = saved_run::to_text(json, Limits::FILE).unwrap();
-    SavedRun::decode_within(&text, Limits::FILE).unwrap()
+    let text = saved_run::to_text(json, Limits::SAVED).unwrap();
+    SavedRun::decode_within(&text, Limits::SAVED).unwrap()
 }
 
 fn open_saved(run: SavedRun) -> Player {

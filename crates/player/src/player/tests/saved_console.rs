@@ -6,7 +6,8 @@ use windtunnel_engine::client::object::{Content, File};
 use windtunnel_query::stores::files::describe_missing;
 
 use super::*;
-use crate::saved::{Capture, SaveError, SavedWork, SharedRun};
+use crate::player::saved_console::MAX_HISTORY_BYTES;
+use crate::saved::{Capture, SaveError, SavedWork, SharedRun, TranscriptEntry};
 
 fn type_lines(player: &mut Player, lines: &[&str]) {
     for line in lines {
@@ -35,20 +36,37 @@ fn object(player: &mut Player, name: &str) -> Vec<u8> {
     download.unwrap_or_else(|| panic!("{}", output.text())).chunks.concat()
 }
 
-fn as_json(player: &Player, limits: Limits) -> Value {
-    serde_json::to_value(Capture::new(player, limits).unwrap().work).unwrap()
+fn captured(player: &Player) -> SavedWork {
+    Capture::new(player).unwrap().work
 }
 
-fn open_file(json: &Value) -> Player {
-    let work = SavedWork::from_file(&json.to_string()).unwrap();
+/// Returns the JSON of a download.
+fn as_json(player: &Player) -> Value {
+    serde_json::to_value(captured(player).packed().unwrap().work).unwrap()
+}
+
+fn open_work(work: &SavedWork) -> Player {
     let run = work.decode_run().unwrap();
     let mut player = Player::open(SessionSource::Saved(run.clone())).unwrap();
     player.restore_console(&work.console, &run);
     player
 }
 
+fn open_file(json: &Value) -> Player {
+    open_work(&SavedWork::from_file(&json.to_string()).unwrap())
+}
+
+/// Returns the player after a reload, for which the contents of files are stored beside the JSON.
 fn restored(player: &Player) -> Player {
-    open_file(&as_json(player, Limits::SAVED))
+    let work = captured(player);
+    let read = serde_json::from_str(&work.to_json()).unwrap();
+    open_work(&SavedWork { contents: work.contents, ..read })
+}
+
+/// Returns the lines above those that were typed since the last reload, as one text.
+fn restored_text(player: &Player) -> String {
+    let text = |entry: &TranscriptEntry| format!("{}\n{}\n", entry.typed, entry.output);
+    player.restored_transcript().iter().map(text).collect()
 }
 
 fn shared(player: &Player) -> (Player, String) {
@@ -89,7 +107,7 @@ fn history_transcript_contexts_and_files_outlive_several_reloads() {
     type_lines(&mut player, &lines);
     let mut again = restored(&restored(&player));
     assert_eq!(again.console_history(), lines);
-    assert_eq!(again.restored_transcript(), player.console_transcript());
+    assert_eq!(again.restored_transcript(), captured(&player).console.transcript);
     assert_eq!(again.restored_transcript().len(), lines.len());
     assert_eq!(again.playback.inputs(), player.playback.inputs(), "no line has run again");
     for line in ["nats context ls", "nats stream ls --names", "cat s.json", "nats context previous"]
@@ -110,7 +128,7 @@ fn a_context_is_kept_before_its_region_has_a_console() {
 #[test]
 fn saved_objects_keep_their_contents() {
     let (player, photo) = with_objects();
-    assert_eq!(Capture::new(&player, Limits::SAVED).unwrap().omission, None);
+    assert_eq!(Capture::new(&player).unwrap().omission, None);
     let mut again = restored(&restored(&player));
     assert_eq!(again.view_model().notice, None);
     assert_eq!(again.world().digest(), player.world().digest());
@@ -157,7 +175,7 @@ fn a_run_knows_its_own_files_after_they_are_replaced_undone_and_reloaded() {
 fn work_that_has_only_the_digests_of_its_dropped_files_still_knows_them() {
     let (mut player, _) = with_objects();
     let without_names = |player: &Player| {
-        let mut json = as_json(player, Limits::FILE);
+        let mut json = as_json(player);
         json["console"]["settings"].as_object_mut().unwrap().remove("own_files").unwrap();
         open_file(&json)
     };
@@ -190,43 +208,113 @@ fn a_script_takes_dropped_files_by_name_and_a_chosen_file_under_any_name() {
 }
 
 #[test]
-fn a_file_beyond_the_limit_is_named_and_a_download_has_it() {
-    let (mut player, photo) = with_objects();
-    let film = drop_file(&mut player, "film.mp4", Limits::SAVED.file_bytes());
-    type_lines(&mut player, &["nats object put b film.mp4"]);
-    let omission = SaveError::Files { names: "film.mp4".to_owned(), fits_download: true };
-    assert_eq!(Capture::new(&player, Limits::SAVED).unwrap().omission, Some(omission));
+fn a_large_file_is_stored_once_beside_the_run_and_a_download_has_it() {
+    let (mut player, _) = with_objects();
+    let film = drop_file(&mut player, "film.mp4", 600_000);
+    type_lines(
+        &mut player,
+        &["nats object put b film.mp4", "nats object put b film.mp4 --name copy"],
+    );
+    let work = captured(&player);
+    assert!(work.to_json().len() < 10_000 && !work.fits_tab());
+    assert_eq!((work.contents.len(), work.file_bytes()), (3, 603_008));
     assert_contains(&shared(&player).1, "film.mp4");
-
-    let mut again = restored(&player);
-    assert_contains(&again.view_model().notice.unwrap(), "film.mp4");
-    assert_eq!(object(&mut again, "photo.png"), photo);
-    assert_eq!(Capture::new(&again, Limits::SAVED).unwrap().omission, None, "no download has it");
-    assert_eq!(object(&mut open_file(&as_json(&player, Limits::FILE)), "film.mp4"), film);
+    for mut again in [restored(&player), open_file(&as_json(&player))] {
+        assert_eq!(again.view_model().notice, None);
+        assert_eq!(object(&mut again, "copy"), film);
+    }
+    let file = SavedWork::from_file(&as_json(&player).to_string()).unwrap();
+    assert!(file.has_changes, "only an entry can keep it for a reload");
 }
 
 #[test]
-fn no_download_is_offered_for_a_file_that_it_has_no_room_for() {
-    let mut player = open_playground("empty");
-    let bytes = vec![0; Limits::FILE.file_bytes() as usize + 1];
+fn a_download_names_a_file_that_only_the_browser_has_room_for() {
+    let (mut player, photo) = with_objects();
+    let bytes = vec![0; Limits::SAVED.file_bytes() as usize + 1];
     player.give_file(&Arc::new(File::new("disk.iso", bytes.into(), String::new())));
-    assert!(!Capture::new(&player, Limits::SAVED).unwrap().omission.unwrap().offers_download());
+    assert_eq!(Capture::new(&player).unwrap().omission, None);
+    assert!(restored(&player).console_files().any(|file| file.name == "disk.iso"));
+    assert_eq!(captured(&player).packed().unwrap().omitted.unwrap(), "disk.iso");
+    assert_eq!(object(&mut open_file(&as_json(&player)), "photo.png"), photo);
+}
+
+#[test]
+fn a_download_cannot_name_contents_that_the_browser_has_stored() {
+    let work = captured(&with_objects().0);
+    assert!(!work.files.is_empty());
+    assert!(SavedWork::from_file(&work.to_json()).unwrap().files.is_empty());
 }
 
 #[test]
 fn a_history_beyond_the_limit_is_reported_and_keeps_its_short_lines() {
     let mut player = open_playground("empty");
-    type_lines(&mut player, &["ls", &format!("echo {}", "x".repeat(Limits::SAVED.chars / 5))]);
-    assert_eq!(Capture::new(&player, Limits::SAVED).unwrap().omission, Some(SaveError::History));
+    for line in ["ls".to_owned(), "x".repeat(MAX_HISTORY_BYTES + 1)] {
+        player.console.remember(&line);
+    }
+    assert_eq!(Capture::new(&player).unwrap().omission, Some(SaveError::History));
     assert_eq!(restored(&player).console_history(), ["ls"]);
-    assert_eq!(Capture::new(&player, Limits::FILE).unwrap().omission, None);
+}
+
+#[test]
+fn a_restored_line_goes_and_returns_with_its_action() {
+    let mut player = open_playground("empty");
+    let removal = "nats stream rm MINE -f";
+    type_lines(&mut player, &["nats stream add MINE --subjects a --defaults", "ls", removal]);
+    let mut again = restored(&restored(&player));
+    let whole = restored_text(&again);
+    assert_contains(&whole, removal);
+
+    again.play_out(PlayerCommand::Undo);
+    assert!(again.world().stream(US, "MINE").is_some());
+    for text in [restored_text(&again), restored_text(&restored(&again))] {
+        assert!(text.contains("> ls") && !text.contains(removal), "{text}");
+    }
+    again.play_out(PlayerCommand::Redo);
+    assert_eq!(restored_text(&again), whole);
+
+    again.complete(PlayerCommand::First);
+    type_lines(&mut again, &["nats kv add other"]);
+    assert_eq!(restored_text(&again), "", "the new run has none of those commands");
+}
+
+#[test]
+fn a_line_that_version_2_2_has_saved_goes_with_any_action() {
+    let mut player = open_playground("empty");
+    type_lines(&mut player, &["nats kv add one"]);
+    let mut json = as_json(&player);
+    json["console"]["transcript"][0].as_object_mut().unwrap().remove("actions").unwrap();
+    let mut again = open_file(&json);
+    assert_contains(&restored_text(&again), "nats kv add one");
+    again.play_out(PlayerCommand::Undo);
+    assert_eq!(restored_text(&again), "");
+}
+
+#[test]
+fn commands_that_a_reload_cuts_off_are_named() {
+    let mut player = open_playground("empty");
+    player.type_text("nats kv add one\nnats kv add two\nnats kv add three");
+    let text = restored_text(&restored(&player));
+    assert_contains(
+        &text,
+        "had not run when the work was saved:\nnats kv add two\nnats kv add three",
+    );
+    player.watch();
+    assert!(!restored_text(&restored(&player)).contains("had not"));
+
+    type_lines(&mut player, &["nats kv del one"]);
+    assert!(player.terminal().question().is_some());
+    assert_contains(&restored_text(&restored(&player)), "was saved:\nnats kv del one");
+
+    player.dispatch(PlayerCommand::Interrupt);
+    player.type_text("nats pub a b --count 100 --sleep 10s");
+    assert_contains(&restored_text(&restored(&player)), "had not ended");
 }
 
 #[test]
 fn work_without_a_console_opens() {
     let mut player = open_playground("empty");
     type_lines(&mut player, &["nats kv add mine"]);
-    let mut json = as_json(&player, Limits::FILE);
+    let mut json = as_json(&player);
     json.as_object_mut().unwrap().remove("console").unwrap();
     let again = open_file(&json);
     assert_eq!(again.world().digest(), player.world().digest());
@@ -235,7 +323,7 @@ fn work_without_a_console_opens() {
 
 #[test]
 fn the_console_of_a_strangers_download_is_bounded_and_runs_nothing() {
-    let mut json = as_json(&open_playground("streams"), Limits::FILE);
+    let mut json = as_json(&open_playground("streams"));
     let line = "nats kv add theirs";
     json["console"] = json!({
         "history": Vec::from_iter((0..5_000).map(|n| format!("{line}{n}"))),

@@ -11,6 +11,7 @@ mod recompute;
 mod samples;
 pub(super) mod scale;
 pub(super) mod track;
+pub(super) mod transcript;
 mod turns;
 
 use std::sync::Arc;
@@ -31,6 +32,7 @@ use windtunnel_stage::parts::motion::Flight;
 
 use moments::Moments;
 use presses::PressLog;
+use transcript::TranscriptEntry;
 
 pub(super) use moments::Cursor;
 pub(super) use recompute::{Destination, Recompute};
@@ -48,6 +50,7 @@ struct BranchState {
     /// The version of the filter with which the index was made, if it is known.
     filtered: Option<u64>,
     console: Session,
+    restored_transcript: Vec<TranscriptEntry>,
     moments: Moments,
     presses: PressLog,
     samples: samples::Samples,
@@ -69,6 +72,7 @@ impl BranchState {
             index,
             filtered: None,
             console,
+            restored_transcript: Vec::new(),
             moments: Moments::default(),
             presses: PressLog::default(),
             samples: samples::Samples::default(),
@@ -79,11 +83,12 @@ impl BranchState {
         }
     }
 
-    /// Returns the state of a branch that leaves this one at a place.
-    fn fork(&self, end: Cursor) -> Self {
+    /// Returns the state of a branch that leaves this one at a place, after these inputs.
+    fn fork(&self, end: Cursor, inputs: &[LoggedInput<Input>]) -> Self {
         let position = end.position;
         let mut fork = Self { index: self.index.fork(position), left_at: end.at, ..self.clone() };
         fork.console.forget_after(position);
+        transcript::truncate(&mut fork.restored_transcript, inputs);
         fork.moments.truncate(end);
         fork.presses.truncate(end);
         fork.samples.truncate(end);
@@ -414,7 +419,7 @@ impl Timeline {
     pub(super) fn cut(&mut self) {
         let end = self.cursor();
         self.history.cut();
-        *self.state_mut() = self.state_mut().fork(end);
+        *self.state_mut() = self.branches[self.branch().0].fork(end, self.inputs());
     }
 
     /// Marks the current branch as a prepared presentation, or removes the mark.
@@ -476,7 +481,7 @@ impl Timeline {
     /// one.
     fn copy_state(&mut self, before: BranchId, left: Cursor, shared_memory: u64) {
         if self.branch() != before {
-            let fork = self.branches[before.0].fork(left);
+            let fork = self.branches[before.0].fork(left, self.inputs_before(left.position));
             self.branches.push(BranchState { shared_memory, forked_at: left.at, ..fork });
             self.forget();
         }
