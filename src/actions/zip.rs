@@ -82,7 +82,20 @@ pub(crate) fn download_button<F>(
 where
     F: Future<Output = Result<Zip, String>> + 'static,
 {
-    let size = LocalResource::new(move || describe_size(contents()));
+    checked_download_button(label, contents, contents)
+}
+
+/// Draws a [`download_button`] whose `contents` do more than is needed for the size, which `estimate` gives.
+pub(crate) fn checked_download_button<E, F>(
+    label: &'static str,
+    estimate: impl Fn() -> E + 'static,
+    contents: impl Fn() -> F + Copy + 'static,
+) -> AnyView
+where
+    E: Future<Output = Result<Zip, String>> + 'static,
+    F: Future<Output = Result<Zip, String>> + 'static,
+{
+    let size = LocalResource::new(move || describe_size(estimate()));
     let status = RwSignal::new(Status::Idle(String::new()));
     let is_idle = move || matches!(*status.read(), Status::Idle(_));
     let press = move |_| {

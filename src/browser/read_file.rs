@@ -119,10 +119,15 @@ async fn files_in(folder: FileSystemEntry) -> Result<Vec<web_sys::File>, String>
     Ok(files)
 }
 
+/// Reads a file whose size has been checked. The error is a clause.
+pub(crate) async fn read_bytes(file: &web_sys::File) -> Result<Vec<u8>, String> {
+    let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| "it cannot be read")?;
+    Ok(js_sys::Uint8Array::new(&buffer).to_vec())
+}
+
 /// Reads a text file whose size has been checked. The error is a clause.
 pub(crate) async fn read_text(file: &web_sys::File) -> Result<String, String> {
-    let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| "it cannot be read")?;
-    let bytes = js_sys::Uint8Array::new(&buffer).to_vec();
+    let bytes = read_bytes(file).await?;
     windtunnel_text::decode(&bytes).map_err(|why| why.to_string())
 }
 

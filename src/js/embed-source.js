@@ -109,6 +109,25 @@ export async function fetchLesson(src) {
 }
 
 /**
+ * Returns the text in a link like that of `editorLink`; none if it has no text, or a damaged one.
+ * @param {string} link
+ */
+export async function lessonInLink(link) {
+  const body = /#md=1\.([\w-]+)/.exec(link)?.[1];
+  if (body === undefined) return undefined;
+  try {
+    const bytes = Uint8Array.from(atob(body.replaceAll("-", "+").replaceAll("_", "/")), (it) =>
+      it.charCodeAt(0),
+    );
+    return await new Response(
+      new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw")),
+    ).text();
+  } catch {
+    return undefined;
+  }
+}
+
+/**
  * Returns a link that opens a text in the editor. Its format is that of
  * crates/lesson/src/saved_run/link.rs.
  * @param {string} text

@@ -60,13 +60,20 @@ export type Report = Envelope &
         score: { correct: number; of: number };
         tasks: Solved;
         tested: Solved;
+        /** The steps with a question or task that the learner has never tried. */
+        skipped: number[];
       }
     /** A key has found no further step in the presentation, so a deck should go to another slide. */
     | { type: "end"; direction: Direction }
     /** The height in pixels that suits the frame's width. */
     | { type: "height"; height: number }
     /** What `setState` needs to continue here: at most 4,096 characters, safe in a URL. */
-    | { type: "state"; state: string }
+    | {
+        type: "state";
+        state: string;
+        /** A state of a few characters, with only the step and the first answers. It may be empty. */
+        progress: string;
+      }
     /** A message was refused and has changed nothing, or the frame shows an error. */
     | { type: "error"; message: string }
   );

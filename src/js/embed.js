@@ -259,8 +259,11 @@ import { Tick } from "./embed-tick.js";
       if (this.#frame) this.#clear("The element is now showing something else.");
       const frame = document.createElement("iframe");
       this.#frame = frame;
-      // The frame keeps its step under this name.
-      frame.name = `${nameOf(this)} ${this.getAttribute("src") ?? ""}`;
+      // The frame keeps its step under this name. A text in its address counts only if it is the one that
+      // follows: see host.js.
+      const { hash } = this.#address();
+      const text = hash.startsWith("#md") ? hash : "";
+      frame.name = `${nameOf(this)} ${this.getAttribute("src") ?? ""}${text}`;
       frame.title = this.#title();
       frame.loading = this.#outbox.length > 0 || this.#isPresented() ? "eager" : "lazy";
       frame.allow = "fullscreen; clipboard-write";
@@ -512,9 +515,13 @@ import { Tick } from "./embed-tick.js";
       this.#load();
     }
 
-    /** @param {object} message */
+    /** @param {Record<string, any>} message */
     #post(message) {
       if (!this.#origin) return;
+      if (message.type === "open") {
+        const isFile = message === this.#lesson && this.#file() !== undefined;
+        this.#tick?.follow(message, isFile ? message.base : undefined);
+      }
       const target = this.#origin === "null" ? "*" : this.#origin;
       this.#frame?.contentWindow?.postMessage({ windtunnel: 1, ...message }, target);
     }
@@ -552,7 +559,7 @@ import { Tick } from "./embed-tick.js";
           this.#block !== undefined && this.hasAttribute("figure") && message.id === undefined;
         if (message.id === "src" || isInBlock) return this.#failInSource(message.message);
       }
-      if (message.type === "completed") this.#tick?.show(message.tasks.solved < message.tasks.of);
+      if (message.type === "completed") this.#tick?.complete(message);
       if (message.type === "ready") this.#isRunning = message.started;
       if (this.#isRunning && this.#isReady) this.#outbox = [];
       if (message.type === "ready" && !message.started) {

@@ -197,14 +197,21 @@
   // its still shows it.
   let keepsState = isOn("embed") && !isOn("present") && !isFigure;
   for (const option of ["theme", "start"]) options.delete(option);
-  const key = `windtunnel.v2.embed ${window.name} ${location.pathname}?${options}${location.hash}`;
+  // A name stands for the lesson in the address whatever its wording, and the engine checks its identity. The
+  // element ends the name with that text, so that no page further out can put another in its place.
+  const [, name, ownHash] = /^(.*?)(#md.*)?$/s.exec(window.name) ?? [];
+  const isNamedText = name && location.hash.startsWith("#md") && (ownHash ?? location.hash) === location.hash;
+  const place = `windtunnel.v2.embed ${name} ${location.pathname}?${options}`;
+  const key = place + (isNamedText ? "#md" : location.hash);
   // The engine keeps the code of programs beside the state.
   if (isOn("embed")) root.dataset.stateKey = key;
   const keyInTab = `windtunnel.v2.frame ${root.dataset.host} ${key}`;
+  // Up to version 2.2, the key had the whole text.
+  const earlierKey = `windtunnel.v2.frame ${root.dataset.host} ${place}${location.hash}`;
   /** @type {{ read(): string | null, write(state: string): void }} */
   const store = window.name
     ? {
-        read: () => sessionStorage.getItem(keyInTab),
+        read: () => sessionStorage.getItem(keyInTab) ?? sessionStorage.getItem(earlierKey),
         write: (state) => sessionStorage.setItem(keyInTab, state),
       }
     : { read: () => history.state?.[key], write: (state) => history.replaceState({ [key]: state }, "") };
@@ -233,7 +240,7 @@
 
   /** @param {Message} request */
   function sendKept(request) {
-    send({ type: "state", state: kept }, request);
+    send({ type: "state", state: kept, progress: "" }, request);
     return true;
   }
 

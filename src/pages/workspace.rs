@@ -38,12 +38,11 @@ pub(super) fn Workspace(
     viewport::watch(player, viewport::Elements { stage, diagram, timeline });
     let lesson = loader.lesson;
     // The key of the lesson's column, so that each lesson gets a new one: `None` outside lessons,
-    // `Some(None)` while one is loading, and then its file.
+    // `Some(None)` while one is loading, and then its file and version.
     let column = Memo::new(move |_| {
-        loader
-            .in_lesson
-            .get()
-            .then(|| lesson.with(|view| view.as_ref().map(|view| view.file.clone())))
+        loader.in_lesson.get().then(|| {
+            lesson.with(|view| view.as_ref().map(|view| (view.file.clone(), view.text_digest)))
+        })
     });
     let is_playground = Memo::new(move |_| loader.playground.read().is_some());
     // Beside the controls, the drawer leaves more of the stage at first.

@@ -110,7 +110,7 @@ pub(crate) fn ResultsTab() -> impl IntoView {
     // A listing closes when the run or the branch changes, because its moments are then no longer valid.
     let history_key = Memo::new(move |_| {
         let model = player.model.read();
-        let lesson = model.lesson.as_ref().map(|lesson| lesson.file.clone());
+        let lesson = model.lesson.as_ref().map(|lesson| (lesson.file.clone(), lesson.text_digest));
         (names.get(), lesson, model.playback.start, model.playback.branches.len())
     });
     Effect::watch(

@@ -6,7 +6,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::third_party::Finding;
 use windtunnel_player::host::{
-    HostContent, HostReport, Reporter, Request, StateError, step_command,
+    HostContent, HostReport, Reporter, Request, StateError, restore, step_command,
 };
 use windtunnel_player::saved::SaveError;
 use windtunnel_player::what_if::WhatIf;
@@ -145,20 +145,17 @@ impl Connection {
                 self.is_blank.set_value(false);
                 reporter.set_value(Reporter::default());
             }
-            Request::GetState => {
-                let reporter = reporter.read_value();
-                return Ok(Some(player.with_own_player(|own| reporter.state(own))));
-            }
+            Request::GetState => return Ok(Some(player.with_own_player(Reporter::state))),
             Request::SetState { state } => {
-                let restored = player.with_own_player(|own| Reporter::restore(own, &state));
+                let restored = player.with_own_player(|own| restore(own, &state));
                 if let Err(why @ StateError::LessonChanged) = &restored {
                     self.loader.error.set(Some(why.to_string()));
                 }
-                let (source, restored_reporter) = restored.map_err(|why| why.to_string())?;
+                let source = restored.map_err(|why| why.to_string())?;
                 let opened = player.opener.open(source).await;
                 let opened =
                     opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
-                reporter.set_value(restored_reporter);
+                reporter.set_value(Reporter::default());
                 player.replace_player(opened);
                 self.loader.error.set(None);
                 self.loader.resume();

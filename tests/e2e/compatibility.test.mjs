@@ -4,7 +4,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { atStep, folderWith, learn } from "./support/course.mjs";
+import { atStep, authored, folderWith, learn } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, cells, enter, more, open, openTab, output, rest, visit } from "./support/page.mjs";
 import { code } from "./support/program.mjs";
@@ -158,7 +158,8 @@ test("the drafts of 2.1 are kept through the next edit", async ({ page }) => {
   await expect(editor).toHaveValue(`${text}More.`);
   await expect(page.getByLabel("Earlier drafts").getByRole("option")).toHaveText([/^Week 1: Größe/]);
   await button(page, "Restore").click();
-  await expect(editor).toHaveValue(earlier[0]);
+  await expect(editor).toHaveValue(/^id: week-1-größe/m);
+  expect(await authored(editor)).toBe(earlier[0]);
 });
 
 test("a file that 2.1 has downloaded opens", async ({ page }) => {

@@ -1,6 +1,6 @@
 // A page that frames Windtunnel, or frames a course, gets none of the visitor's work and forges no result.
 
-import { coursePage, fragment, frameOf, TEMPLATE } from "./support/course.mjs";
+import { authored, coursePage, fragment, frameOf, TEMPLATE } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { enter, open, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
@@ -38,7 +38,7 @@ test("a frame on the same site neither reads the visitor's draft nor changes the
   await visit(page, "?write");
   await page.getByRole("textbox").first().fill("secret");
   const [editor, lesson] = await frameAll(page, serve, ["./?write", "lesson-a-worker-dies.html"]);
-  await expect(editor.getByRole("textbox").first()).toHaveValue(TEMPLATE);
+  await expect.poll(() => authored(editor.getByRole("textbox").first())).toBe(TEMPLATE);
   await page.evaluate(() => window[1].postMessage({ windtunnel: 1, type: "step", step: 3 }, "*"));
   await expect(lesson.locator('.step.here[aria-label^="Step 3:"]')).toBeAttached();
   await visit(page, "./");

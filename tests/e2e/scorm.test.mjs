@@ -1,11 +1,13 @@
 // The packages that the page makes, in scorm-again: a SCORM runtime that is not ours, and that
 // refuses values and calls which the standard does not allow.
 
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import {
   atStep,
+  authored,
   COURSE_WINDOW,
   folderWith,
   fragment,
@@ -115,6 +117,91 @@ test("by default, only all lessons complete a package, and its score is their av
   expect((await leave(page)).core.score.raw, "the average of 100 and 67").toBe("83");
 });
 
+test("a package of 2.2 is revised in another browser, and each result stays with its lesson", async ({
+  page,
+  serve,
+}) => {
+  const stored = (name) =>
+    JSON.parse(readFileSync(new URL(`../compatibility/stored-2.2/${name}`, import.meta.url)));
+  const old = stored("scorm-package.json");
+  const zip = join(folderWith({}), "old.zip");
+  const python = ["-m", "zipfile", "-c", zip, ...new Set(Object.keys(old).map((path) => path.split("/")[0]))];
+  execFileSync(process.env.PYTHON ?? "python3", python, { cwd: folderWith(old) });
+  const draft = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
+  const order = page.getByRole("list", { name: "Order of the lessons" }).locator("[translate]");
+  const identifiers = (manifest) => manifest.match(/<(manifest|item) identifier="[^"]+"/g);
+
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await visit(page, `${(await serve()).url}?write`);
+  await draft.fill((await draft.inputValue()).replace("My first lesson", "Added"));
+  await page.getByRole("tab", { name: "Publish" }).click();
+  await page.getByLabel("Open a package's zip").setInputFiles(zip);
+  await expect(order).toHaveText(["My first lesson", "A worker dies before its ack", "Mirror"]);
+  await page.getByText("Lessons included").click();
+  await page.getByLabel("Added (your draft)").check();
+  await button(page, "Remove: Mirror").click();
+  await button(page, "Up: Added").press("Enter");
+  await expect(button(page, "Up: Added")).toBeFocused();
+  await page.keyboard.press("Enter");
+  await button(page, "Down: My first lesson").click();
+  await button(page, "Restore").click();
+  await draft.fill((await draft.inputValue()).replace("My first lesson", "Reworded"));
+  expect(await accessibilityFindings(page)).toEqual([]);
+  await downloadInto(page, join(folder, "revised"));
+  const manifest = readFileSync(join(folder, "revised", "imsmanifest.xml"), "utf8");
+  expect(identifiers(manifest)).toEqual(identifiers(old["imsmanifest.xml"]));
+
+  await test.step("the browser remembers the package, and refuses a lesson twice", async () => {
+    await page.reload();
+    await page.getByRole("tab", { name: "Publish" }).click();
+    await expect(order).toHaveText(["Added", "A worker dies before its ack", "Reworded"]);
+    await expect(page.getByLabel("Course title")).toHaveValue("Q&A");
+    const copy = (await draft.inputValue()).replace("Reworded", "Copy");
+    await button(page, "Down: Added").click();
+    await page
+      .getByLabel("Open a file")
+      .setInputFiles({ name: "a.md", mimeType: "", buffer: Buffer.from(copy) });
+    await page.getByText("Lessons included").click();
+    await page.getByLabel("Copy (your draft)").check();
+    await button(page, "Download the zip").click();
+    await expect(page.getByText("“Reworded” and “Copy” have the same id")).toBeVisible();
+  });
+
+  // The learner has finished the first of three lessons, and is in the second.
+  await page.goto("./");
+  const sco = { href: "course.html", course: "revised" };
+  const menu = () => page.frame("sco").getByRole("combobox", { name: "Lesson" });
+  const choose = async (index) => {
+    await menu().selectOption({ index });
+    return frameOf(page.frame("sco"));
+  };
+  let frame = await begin(page, sco, stored("scorm.json"));
+  await atStep(frame, "Ten seconds later");
+  await expect(menu().getByRole("option")).toHaveText([
+    "1. Added",
+    "2. A worker dies before its ack",
+    "3. Reworded (completed)",
+  ]);
+  await learn(frame);
+  frame = await choose(0);
+  await start(frame);
+  await learn(frame, { choice: 1 });
+  await completed(page);
+  const done = await leave(page);
+  expect(done.core.score.raw, "the average of 0, 67 and 100").toBe("55");
+
+  // Without room for any run, a finished lesson still has its answers, and a second try changes nothing.
+  const withoutRuns = done.suspend_data.replace(/,\d+\.[\w-]+(?=\||$)/g, ",");
+  expect(withoutRuns.length).toBeLessThan(100);
+  frame = await begin(page, sco, kept({ ...done, suspend_data: withoutRuns }));
+  await expect(frame.getByTestId("score")).toContainText("0 of 1 question right");
+  await expect(frame.getByTestId("beat")).toContainText("Not quite");
+  await button(frame, "Restart this step").click();
+  await frame.locator(".ask.open").waitFor();
+  await learn(frame, { choice: 2 });
+  expect((await leave(page)).core.score.raw).toBe("55");
+});
+
 test.describe("a package that reports two lessons separately", () => {
   // In one worker, so that the package is made only once.
   test.describe.configure({ mode: "default" });
@@ -210,6 +297,13 @@ test.describe("a package that reports two lessons separately", () => {
     let frame = await begin(page, lesson, old);
     await atStep(frame, "A server dies");
     await learn(frame, { choice: 2 });
+    await expect(page.frame("sco").getByRole("alert"), "its task was never tried").toContainText("do step 1");
+    expect(await page.evaluate(() => API.cmi.core.lesson_status)).toBe("incomplete");
+    await button(frame, "Back").click();
+    await atStep(frame, "Store an order");
+    await button(frame, "Restart this step").click();
+    await frame.locator(".goal.open").waitFor();
+    await learn(frame, { choice: 1 });
     await completed(page);
     const done = await leave(page);
     expect(done.core.score.raw).toBe("100");
@@ -310,9 +404,9 @@ test("an edited draft becomes a package that is completed", { tag: "@main" }, as
   const linked = `${TEMPLATE}\n> Their note.\n`;
   await visit(page, `${(await serve()).url}?write${fragment(linked)}`);
   const draft = page.getByRole("textbox", { name: "Your lesson, in Markdown" });
-  await expect(draft).toHaveValue(linked);
+  await expect.poll(() => authored(draft)).toBe(linked);
   await page.reload();
-  await expect(draft, "it is kept before the first edit").toHaveValue(linked);
+  await expect.poll(() => authored(draft), "it is kept before the first edit").toBe(linked);
   await draft.fill(linked.replace("Their note", "My note"));
   await page.getByRole("tab", { name: "Publish" }).click();
   await downloadInto(page, join(folder, "draft"));

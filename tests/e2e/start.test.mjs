@@ -1,5 +1,6 @@
 // The start page for a first visitor: its live mirror, and its links to everything else.
 
+import { authored } from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, rest, visit } from "./support/page.mjs";
 import { editor } from "./support/program.mjs";
@@ -86,7 +87,9 @@ async function opensLesson(page, title) {
 
 async function opensDraft(page, title, text) {
   await opens(page, title);
-  await expect(page.getByRole("textbox", { name: "Your lesson, in Markdown" })).toHaveValue(text);
+  await expect
+    .poll(() => authored(page.getByRole("textbox", { name: "Your lesson, in Markdown" })))
+    .toBe(text);
 }
 
 test("each kind of link on the start page gives what its label promises", { tag: "@main" }, async ({

@@ -4,7 +4,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
-import { coursePage, folderWith, fragment, frameOf, learn, start, TEMPLATE } from "./support/course.mjs";
+import {
+  coursePage,
+  folderWith,
+  fragment,
+  frameOf,
+  HOMEWORK,
+  learn,
+  start,
+  TEMPLATE,
+} from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, visit } from "./support/page.mjs";
 import { downloadInto } from "./support/scorm.mjs";
@@ -56,7 +65,7 @@ test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, 
     clipboardData.setData("text/plain", text);
     field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
   }, TEMPLATE);
-  await expect(editor(page)).toHaveValue(TEMPLATE);
+  await expect(editor(page)).toHaveValue(TEMPLATE.replace("\n---\n", "\nid: my-first-lesson\n---\n"));
   await page.getByLabel("Earlier drafts").selectOption({ index: 1 });
   await button(page, "Restore").click();
   await expect(editor(page)).toHaveValue(wrong);
@@ -100,10 +109,74 @@ test("a draft keeps its kind and its tick, whatever happens to the others", asyn
   await button(page, "Restore").click();
   await expect(page.getByRole("checkbox", { name: "Alpha (your draft)" })).toBeChecked();
   await expect(page.getByRole("checkbox", { name: "Beta" })).not.toBeChecked();
+  await page.getByRole("tab", { name: "Preview" }).click();
+  await page.getByRole("tab", { name: "Publish" }).click();
   const folder = folderWith({});
   await downloadInto(page, folder);
   const launchPage = readFileSync(join(folder, "course.html"), "utf8");
   expect(launchPage.match(/(?<=<option[^>]*>)(Alpha|Beta|Gamma)/g)).toEqual(["Gamma", "Alpha"]);
+});
+
+test("a lesson gets its tick only when its solutions have passed their tests", async ({ page }) => {
+  const findings = page.getByRole("region", { name: "Errors and advice" });
+  await visit(page, "?write");
+  await editor(page).fill(HOMEWORK.replace("--replicas 3 --max-msgs 5", "--replicas 3"));
+  await expect(findings).toContainText("the solution fails: Four orders arrive");
+  await expect(findings).not.toContainText("✓");
+  await editor(page).fill(HOMEWORK);
+  await expect(findings).toContainText("your solutions pass their tests");
+
+  const program = readFileSync(new URL("../../content/lessons/repair-a-counter.md", import.meta.url), "utf8");
+  await editor(page).fill(program);
+  await expect(findings).toContainText(/in lines? \d+.* not run yet/);
+  await expect(findings).not.toContainText("✓");
+  await button(findings, "Run the solutions").click();
+  await expect(findings).toContainText("✓ No errors");
+
+  await editor(page).fill(program.replace("--- solution\n", "--- solution\nraise ValueError\n"));
+  await page.getByRole("tab", { name: "Publish" }).click();
+  await expect(findings).toContainText("the solution fails");
+  await expect(page.getByText("Your draft has errors")).toBeVisible();
+  await button(page, "Download the zip").click();
+  await expect(page.getByText(/^Correct “Repair a counter” first/)).toBeVisible();
+});
+
+test("a lesson in the HTML keeps its step and its tick through a rewording, and another gets neither", async ({
+  page,
+  serve,
+}) => {
+  const pages = { "/favicon.ico": "" };
+  const { origin } = await serve({ prefix: "/none/", pages });
+  const htmlOf = async (text) => {
+    await editor(page).fill(text);
+    return coursePage(await page.getByRole("textbox", { name: "The HTML for your page" }).inputValue());
+  };
+  await visit(page, "?write");
+  await page.getByRole("tab", { name: "Publish" }).click();
+  await page.getByLabel("Include the file in the HTML").check();
+  const text = await editor(page).inputValue();
+  const first = await htmlOf(text);
+  const reworded = await htmlOf(text.replace("My first", "A better").replace("A server dies", "Boom"));
+  const other = await htmlOf(text.replace(/^id: .*/m, "id: other"));
+  const show = async (html) => {
+    pages["/"] = html;
+    await page.goto(origin);
+    const frame = await frameOf(page);
+    await start(frame);
+    return frame;
+  };
+  const tick = page.getByText("✓ Lesson completed");
+
+  await learn(await show(first), { choice: 2 });
+  await expect(tick).toBeVisible();
+  await expect(heading(await show(other), "Store an order")).toBeVisible();
+  await expect(tick).toBeHidden();
+  const frame = await show(reworded);
+  await expect(heading(frame, "Boom")).toBeVisible();
+  await expect(frame.getByTestId("score")).toContainText("1 of 1 question right");
+  await page.evaluate(() => sessionStorage.clear());
+  await page.reload();
+  await expect(tick).toBeVisible();
 });
 
 test("a figure gets no tick while it has a likely mistake or an error", async ({ page }) => {
@@ -309,4 +382,23 @@ test("the tab Embed gives the HTML of what its preview shows", async ({ page }) 
   await expect(preview(page).locator("html")).toHaveAttribute("data-theme", "dark");
   await button(preview(page), "Tools").click();
   await expect(preview(page).getByRole("tab")).toHaveText(["Wire", "Legend"], AS_SHOWN);
+});
+
+test("the tick and the state of 2.2 stay with a lesson in the HTML that has got an id and other words", async ({
+  page,
+  serve,
+  baseURL,
+}) => {
+  const stored = JSON.parse(
+    readFileSync(new URL("../compatibility/stored-2.2/inline-lesson.json", import.meta.url)),
+  );
+  const revised = stored.markdown.replace("title: My first", "id: my-first-lesson\ntitle: A better");
+  const element = `<wind-tunnel link="embed.html${fragment(revised)}" tick></wind-tunnel>`;
+  const html = `<link rel="icon" href="data:,"><script src="${baseURL}embed.js"></script>${element}`;
+  await page.goto((await serve({ pages: { "/": coursePage(html) } })).origin);
+  await page.evaluate((stored) => Object.assign(localStorage, stored), stored.localStorage);
+  await page.reload();
+  await expect(page.getByText("✓ Lesson completed, with help")).toBeVisible();
+  await page.evaluate((state) => document.querySelector("wind-tunnel").setState(state), stored.state);
+  await expect((await frameOf(page)).getByTestId("score")).toContainText("1 of 1 question right");
 });

@@ -18,7 +18,7 @@ pub(crate) mod sample;
 pub mod saved_run;
 
 pub use check::{
-    advice, attempt, design_check, guessing, third_party, what_if_check, wrong_answers,
+    advice, attempt, design_check, guessing, solutions, third_party, what_if_check, wrong_answers,
 };
 pub use format::draw::DrawOptions;
 pub use format::error::{Diagnostic, LessonError};
@@ -30,7 +30,7 @@ pub use format::parse::{parse_snippet, unquoted, without_mark};
 pub use format::shown::{ShownNames, with_copies};
 pub use format::size::check_size;
 pub use format::{
-    TEMPLATE, captions, chart, condition, controls, course, glossary, index, model, page,
+    TEMPLATE, captions, chart, condition, controls, course, glossary, identity, index, model, page,
     playground, prose, sentence, status_table, what_if,
 };
 pub use play::autoplay::Autoplay;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use windtunnel_engine::client::user_program::Language;
+use windtunnel_lesson::place::Solved;
 use windtunnel_lesson::prose::Block;
 use windtunnel_query::Entity;
 use windtunnel_samples::Code;
@@ -12,6 +13,8 @@ use windtunnel_samples::Code;
 pub struct LessonView {
     /// The name of its file.
     pub file: Arc<str>,
+    /// A digest that tells the versions of a third-party text apart.
+    pub text_digest: u64,
     /// The address of a page to read after it.
     pub docs: Option<String>,
     /// The number of minutes it takes.
@@ -64,6 +67,23 @@ pub struct LessonView {
     pub has_learner_acted: bool,
     /// The statements of this step that turned out false.
     pub trouble: Vec<String>,
+    /// The score, at the end of a lesson that is no talk.
+    pub score: Option<LessonScore>,
+}
+
+/// The score in a lesson, which counts first tries.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LessonScore {
+    /// The questions whose first answer was right.
+    pub questions: Solved,
+    /// The tasks that were solved without help.
+    pub tasks: Solved,
+    /// Those of them that have tests.
+    pub tested: Solved,
+    /// The steps with a question or task that was never tried, counted from 1.
+    pub skipped: Vec<usize>,
+    /// True if it came with a link, and is not the learner's own.
+    pub is_from_link: bool,
 }
 
 impl LessonView {

@@ -4,7 +4,7 @@
 use windtunnel_lesson::index::{CHALLENGE_FOLDER, TALK_FOLDER};
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_lesson::{page, saved_run};
+use windtunnel_lesson::{identity, page, saved_run};
 
 use crate::lesson_editor;
 
@@ -102,6 +102,8 @@ pub struct Embed {
     pub summary: String,
     /// The file beside the host page from which the element loads the content, if any.
     pub file: Option<String>,
+    /// The element's `id`, under which it saves the step wherever it stands in its page.
+    pub id: Option<String>,
     /// True if the element shows a tick once the lesson is completed.
     pub has_tick: bool,
     /// True if a playground is shown as a figure.
@@ -123,6 +125,7 @@ impl Embed {
             title: title.to_owned(),
             summary: String::new(),
             file: None,
+            id: None,
             is_figure: false,
             starts_by_itself: false,
             theme: None,
@@ -135,6 +138,7 @@ impl Embed {
         let summary = lesson_editor::front_matter_value(text, "summary").unwrap_or_default();
         Self {
             summary: summary.to_owned(),
+            id: identity::value(text, "id").map(|id| format!("windtunnel-{id}")),
             has_tick: !playground::is_playground(text),
             ..Self::new(subject, lesson_editor::title(text))
         }
@@ -176,6 +180,8 @@ impl Embed {
         }
         if self.is_figure {
             pairs.push(("initial-height", figure_height.to_string()));
+        } else if let Some(id) = &self.id {
+            pairs.push(("id", id.clone()));
         }
         if self.has_tick {
             pairs.push(("tick", String::new()));

@@ -1,10 +1,10 @@
 // A launch page in a SCORM 1.2 package. It frames a lesson, or one after the other, and translates between
 // their messages (docs/embedding.md) and the learning platform's API (SCORM 1.2 Run-Time Environment,
-// chapter 3). The platform has one record for the page, however many lessons that has.
+// chapter 3). The platform has one record for the page, however many lessons that has: see record.js.
 
 "use strict";
 
-/** @import { Report } from "../../../src/js/embed.js" */
+/** @import { Report as FrameReport } from "../../../src/js/embed.js" */
 
 /**
  * @typedef {object} ScormApi
@@ -20,8 +20,16 @@ const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 let frame = /** @type {HTMLIFrameElement} */ (byId("lesson"));
 const menu = /** @type {HTMLSelectElement} */ (byId("lessons"));
 
-/** @param {string} text The notice; an empty text hides it. */
-function notify(text) {
+/** The reasons for a notice, the most urgent first. Each text is empty while it does not apply. */
+const problems = { platform: "", skipped: "", room: "" };
+
+/**
+ * @param {keyof typeof problems} kind
+ * @param {string} problem
+ */
+function notify(kind, problem) {
+  problems[kind] = problem;
+  const text = Object.values(problems).find(Boolean) ?? "";
   const notice = byId("notice");
   // A screen reader would repeat a text that is set again.
   if (notice.textContent !== text) notice.textContent = text;
@@ -70,6 +78,7 @@ if (isSite) byId("back").hidden = false;
 else if (!api || !succeeded(api.LMSInitialize(""))) {
   api = undefined;
   notify(
+    "platform",
     "No learning platform was found, so your progress is not saved. " +
       "To save it, open this lesson from your course.",
   );
@@ -94,6 +103,7 @@ function save(values) {
   const isSaved = [...results, api.LMSCommit("")].every(succeeded);
   unsaved = isSaved ? {} : all;
   notify(
+    "platform",
     isSaved
       ? ""
       : "The learning platform did not save your latest progress. It is sent again when you go on. " +
@@ -109,77 +119,18 @@ function finish() {
 
 // The learner's record
 
-/** The most characters of suspend_data. A lesson keeps its state within them. */
-const MAX_SUSPEND_DATA = 4096;
-/** A lesson's mark in lesson_location, unless it has a score: two digits in base 36, so that many fit. */
-const MARKS = { unfinished: "--", unscored: "++" };
+const titles = Array.from(menu.options, ({ text }) => text);
+const record = new LearnerRecord(
+  read,
+  Array.from(menu.options, ({ dataset }) => dataset.key ?? ""),
+  menu.dataset.byPosition?.split(" ") ?? [],
+);
+const { lessons } = record;
 
-/**
- * The lessons of this page, each with the learner's place and result.
- * @type {{ title: string, state: string, step: number, isCompleted: boolean, score?: number }[]}
- */
-const lessons = Array.from(menu.options, ({ text }) => ({
-  title: text,
-  state: "",
-  step: 0,
-  isCompleted: false,
-}));
-const isCourse = lessons.length > 1;
-/** The lesson in the frame. */
-let current = lessons[0];
-
-/** Reads what `placeValues` and `resultValues` have written. */
-function readRecord() {
-  const [place, suspended] = [read("cmi.core.lesson_location"), read("cmi.suspend_data")];
-  if (!isCourse) {
-    const score = Math.min(Number(read("cmi.core.score.raw")) || 0, 100) || undefined;
-    Object.assign(current, { state: suspended, step: Number(place), score });
-    return;
-  }
-  const [number, marks = ""] = place.split(":");
-  const [state, ...others] = suspended.split("|");
-  current = lessons[Number(number) - 1] ?? current;
-  current.state = state;
-  for (const [index, lesson] of lessons.entries()) {
-    const mark = marks.slice(2 * index, 2 * index + 2);
-    const score = Number.parseInt(mark, 36);
-    if (isPartOf(score, 100)) lesson.score = score;
-    lesson.isCompleted = lesson.score !== undefined || mark === MARKS.unscored;
-    lesson.state ||= others.find((it) => it.startsWith(`${index}=`))?.replace(/^\d+=/, "") ?? "";
-  }
-}
-
-/** Returns the values that say where the learner is. A course keeps as many unfinished lessons as fit. */
-function placeValues() {
-  if (!isCourse) return { "cmi.core.lesson_location": current.step || 1, "cmi.suspend_data": current.state };
-  let marks = "";
-  let suspended = current.state;
-  for (const [index, lesson] of lessons.entries()) {
-    const { state, isCompleted, score } = lesson;
-    marks += isCompleted ? (score?.toString(36).padStart(2, "0") ?? MARKS.unscored) : MARKS.unfinished;
-    const longer = `${suspended}|${index}=${state}`;
-    if (lesson !== current && state && !isCompleted && longer.length <= MAX_SUSPEND_DATA) suspended = longer;
-  }
-  return {
-    "cmi.core.lesson_location": `${lessons.indexOf(current) + 1}:${marks}`,
-    "cmi.suspend_data": suspended,
-  };
-}
-
-/** Returns the score and the status. An unfinished lesson counts as 0, and an unscored one not at all. */
-function resultValues() {
-  const counted = lessons.filter(({ isCompleted, score }) => !isCompleted || score !== undefined);
-  const sum = counted.reduce((sum, { score = 0 }) => sum + score, 0);
-  const score = {
-    "cmi.core.score.min": 0,
-    "cmi.core.score.max": 100,
-    "cmi.core.score.raw": Math.floor(sum / counted.length),
-  };
-  const status = { "cmi.core.lesson_status": "completed", "cmi.core.exit": "" };
-  return {
-    ...(lessons.some((lesson) => lesson.score !== undefined) && score),
-    ...(lessons.every((lesson) => lesson.isCompleted) && status),
-  };
+function saveRecord() {
+  save(record.values());
+  const lacksRun = api && isRecorded && record.lacksRun();
+  notify("room", lacksRun ? "Your step and answers are saved, but there is no room for your actions." : "");
 }
 
 // The lesson
@@ -187,6 +138,8 @@ function resultValues() {
 /** False until the lesson is at the learner's place, so that its first step does not overwrite it. */
 let hasResumed = false;
 let isRunning = false;
+/** @type {object[]} The messages that can still lead to the learner's place, the best first. */
+let waysBack = [];
 
 /**
  * Returns a fragment that is unique to this learner's attempt. The frame keeps code under its address for as
@@ -196,7 +149,7 @@ function attemptFragment() {
   const key = `windtunnel.v2.attempt ${location.pathname} ${read("cmi.core.student_id")}`;
   const fresh = `#attempt=${crypto.getRandomValues(new Uint32Array(1))}`;
   try {
-    const isResumed = lessons.some(({ state, step, isCompleted }) => state || step || isCompleted);
+    const isResumed = lessons.some((it) => it.state || it.progress || it.step || it.isCompleted);
     if (!isResumed || !sessionStorage.getItem(key)) sessionStorage.setItem(key, fresh);
     return sessionStorage.getItem(key);
   } catch {
@@ -229,7 +182,15 @@ function send(message) {
   frame.contentWindow?.postMessage({ windtunnel: 1, ...message }, hasOrigin ? origin : "*");
 }
 
-/** @type {{ [R in Report as R["type"]]?: (report: R) => void }} */
+/** Tries the next way to the learner's place. */
+function resume() {
+  const message = waysBack.shift();
+  if (message) send({ ...message, id: "resume" });
+  // Messages are handled in order, so the reply to this one comes when that is done or has failed.
+  send({ type: "getState", id: `resumed ${waysBack.length}` });
+}
+
+/** @type {{ [R in FrameReport as R["type"]]?: (report: R) => void }} */
 const HANDLERS = {
   ready({ started }) {
     isRunning = started;
@@ -237,39 +198,41 @@ const HANDLERS = {
     hasResumed = false;
     // What the frame remembers in this tab may differ from the learner's record.
     if (!isSite) send({ type: "setState", state: "" });
-    if (current.state) send({ type: "setState", state: current.state, id: "resume" });
-    else if (current.step > 1) send({ type: "step", step: current.step });
-    // Messages are handled in order, so the reply to this one comes when all above is done.
-    send({ type: "getState", id: "resumed" });
+    const { state, progress, step } = record.current;
+    waysBack = [state, progress].filter(Boolean).map((state) => ({ type: "setState", state }));
+    if (step > 1) waysBack.push({ type: "step", step });
+    resume();
   },
   step({ step }) {
     if (!hasResumed) return;
-    current.step = step;
-    save(placeValues());
+    record.current.step = step;
+    saveRecord();
   },
-  state({ state, id }) {
-    if (id === "resumed") hasResumed = true;
+  state({ state, progress, id }) {
+    if (id === `resumed ${waysBack.length}`) hasResumed = true;
     else if (hasResumed) {
-      current.state = state;
-      save(placeValues());
+      Object.assign(record.current, { state: state === progress ? "" : state, progress });
+      saveRecord();
     }
   },
-  completed({ score: questions, tested }) {
+  completed({ score: questions, tested, skipped = [] }) {
     if (!isPartOf(questions?.correct, questions?.of) || !isPartOf(tested?.solved, tested?.of)) return;
+    if (skipped.length > 0 && !record.current.isCompleted) {
+      const steps = `${skipped.length > 1 ? "steps" : "step"} ${skipped.join(", ")}`;
+      return notify(
+        "skipped",
+        `To complete this lesson, do ${steps} too: go there and press Restart this step.`,
+      );
+    }
     // A task with tests counts as a question.
-    const correct = questions.correct + tested.solved;
-    const of = questions.of + tested.of;
-    // A learner who has kept only the step arrives without the answers that earned the score.
-    if (of > 0) current.score = Math.max(current.score ?? 0, Math.round((100 * correct) / of));
-    current.isCompleted = true;
-    save({ ...placeValues(), ...resultValues() });
+    record.complete(questions.correct + tested.solved, questions.of + tested.of);
+    notify("skipped", "");
+    saveRecord();
     showProgress();
   },
   error({ id }) {
-    // If the engine cannot start, the frame says why.
-    if (!isRunning) return;
-    // The author has changed the lesson since. The step is still worth keeping.
-    if (id === "resume" && current.step > 1) send({ type: "step", step: current.step });
+    // The author has changed the lesson since. If the engine cannot start instead, the frame says why.
+    if (isRunning && id === "resume" && waysBack.length > 0) resume();
   },
 };
 
@@ -277,48 +240,49 @@ const HANDLERS = {
 
 /** Returns the next unfinished lesson, or else the first. */
 function nextLesson() {
-  const later = lessons.slice(lessons.indexOf(current) + 1);
+  const later = lessons.slice(lessons.indexOf(record.current) + 1);
   return [...later, ...lessons].find((lesson) => !lesson.isCompleted);
 }
 
 function showProgress() {
-  for (const [index, { title, isCompleted }] of lessons.entries()) {
-    menu.options[index].text = `${index + 1}. ${title}${isCompleted ? " (completed)" : ""}`;
+  for (const [index, { isCompleted }] of lessons.entries()) {
+    menu.options[index].text = `${index + 1}. ${titles[index]}${isCompleted ? " (completed)" : ""}`;
   }
   const progress = `${lessons.filter((lesson) => lesson.isCompleted).length} of ${lessons.length} completed`;
   if (byId("progress").textContent !== progress) byId("progress").textContent = progress;
-  byId("next").hidden = !current.isCompleted || !nextLesson();
+  byId("next").hidden = !record.current.isCompleted || !nextLesson();
 }
 
 /** Shows the current lesson in a new frame. A new address for the old frame would add to the history. */
 function showLesson() {
   hasResumed = isRunning = false;
-  menu.selectedIndex = lessons.indexOf(current);
+  menu.selectedIndex = lessons.indexOf(record.current);
   const old = frame;
   frame = /** @type {HTMLIFrameElement} */ (old.cloneNode());
-  frame.title = current.title;
+  frame.title = titles[menu.selectedIndex];
   frame.src = menu.value + fragment;
   old.replaceWith(frame);
   showProgress();
 }
 
-/** @param {typeof current} lesson */
+/** @param {Entry} lesson */
 function switchTo(lesson) {
-  current = lesson;
-  save(placeValues());
+  record.current = lesson;
+  notify("skipped", "");
+  saveRecord();
   showLesson();
 }
 
 menu.addEventListener("change", () => switchTo(lessons[menu.selectedIndex]));
 byId("next").addEventListener("click", () => {
-  switchTo(nextLesson() ?? current);
+  switchTo(nextLesson() ?? record.current);
   // The button is hidden now.
   menu.focus();
 });
 addEventListener("message", (event) => {
   const { data } = event;
   if (!isFromLesson(event) || data?.windtunnel !== 1) return;
-  /** @type {Report["type"]} */
+  /** @type {FrameReport["type"]} */
   const type = data.type;
   HANDLERS[type]?.(data);
 });
@@ -326,10 +290,8 @@ addEventListener("pagehide", finish);
 // The session has ended, also if the browser kept the page for its Back button.
 addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
-if (!["completed", "passed", "failed"].includes(read("cmi.core.lesson_status"))) {
-  save({ "cmi.core.lesson_status": "incomplete", "cmi.core.exit": "suspend" });
-}
-readRecord();
+// The removal of a lesson may have left only finished ones.
+save(record.statusValues());
 const fragment = isSite ? "" : attemptFragment();
-byId("course").hidden = !isCourse;
+byId("course").hidden = lessons.length === 1;
 showLesson();

@@ -6,7 +6,9 @@
 //! the same for the whole site, and [`plan_figures`] for what figures need of it.
 
 mod manifest;
+mod package;
 mod pages;
+mod replaced;
 mod sizes;
 mod unit;
 
@@ -18,7 +20,9 @@ use windtunnel_lesson::playground::FIGURE_FOLDER;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
+pub use package::{Package, PackedLesson, Reporting};
 pub use pages::{restrict_page, restrict_to_hosts};
+pub use replaced::ReplacedPackage;
 pub use sizes::{FILE_SIZES, FileSizes, format_size};
 use unit::PROGRAMS;
 pub use unit::Unit;
@@ -31,6 +35,12 @@ pub const SITE_FILE_LIST: &str = "site-files.txt";
 
 /// The folder of the site in a copy of it, with a slash at its end.
 pub const SITE_FOLDER: &str = "windtunnel/";
+
+/// The file in which a platform finds the items of a package.
+const MANIFEST: &str = "imsmanifest.xml";
+
+/// The file that has the [`Package`] as JSON.
+const DESCRIPTION: &str = "windtunnel-package.json";
 
 /// The content of a file in the package.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,61 +60,49 @@ pub enum FileContent {
     FigurePage(String),
 }
 
-/// The way in which a package of several lessons reports to the platform.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Reporting {
-    /// As one item, which is completed when all its lessons are.
-    Combined,
-    /// As an item for each lesson. By default, Moodle then takes the best for the whole package.
-    PerLesson,
-}
-
-/// Returns the files of a package by their paths in it. `listed` is the text of [`FILE_LIST`].
-pub fn plan(
-    title: &str,
-    units: &[Unit],
-    reporting: Reporting,
-    listed: &str,
-) -> BTreeMap<String, FileContent> {
+/// Returns the files of a package by their paths in it. `units` are its lessons, and `listed` is the text of
+/// [`FILE_LIST`].
+pub fn plan(package: &Package, units: &[Unit], listed: &str) -> BTreeMap<String, FileContent> {
     let copy = |path: &str| (format!("site/{path}"), FileContent::SiteFile(path.to_owned()));
     let mut files: BTreeMap<_, _> =
         listed.lines().filter(|path| !path.starts_with(PROGRAMS)).map(copy).collect();
     for (path, text) in [
         ("launch.css", include_str!("launch.css")),
         ("launch.js", include_str!("launch.js")),
-        ("index.html", &pages::index(title, units)),
+        ("record.js", include_str!("record.js")),
+        ("index.html", &pages::index(package, units)),
+        (DESCRIPTION, &serde_json::to_string(package).unwrap_or_default()),
     ] {
         files.insert(path.to_owned(), FileContent::Text(text.to_owned()));
     }
     let shared: Vec<String> = files.keys().cloned().collect();
     let mut items = Vec::new();
-    for (n, unit) in units.iter().enumerate() {
+    for unit in units {
+        let name = package.name_of(&unit.lesson.file);
+        let launch = pages::launch_file(&name);
         let mut unit_files: BTreeMap<_, _> =
             unit.files(listed).iter().map(|path| copy(path)).collect();
         let page =
             FileContent::SitePage { file: unit.site_page(), markdown: unit.markdown.clone() };
-        unit_files.insert(unit.packed_page(n), page);
+        unit_files.insert(unit.packed_page(package), page);
         items.push(manifest::Item {
-            id: (n + 1).to_string(),
+            id: name,
             title: &unit.lesson.title,
-            launch: pages::launch_file(n),
+            launch: launch.clone(),
             files: unit_files.keys().cloned().collect(),
         });
-        files.insert(pages::launch_file(n), FileContent::Text(pages::launch(unit, n)));
+        files.insert(launch, FileContent::Text(pages::launch(package, unit)));
         files.extend(unit_files);
     }
-    if reporting == Reporting::Combined && units.len() > 1 {
+    if package.reporting == Some(Reporting::Combined) {
         let own_files = files.keys().filter(|path| !shared.contains(path)).cloned().collect();
-        // With the first lesson's identifier, a platform could take that lesson's record for the course's.
-        let id = "all".to_owned();
+        let id = package.name_of_course().to_owned();
+        let title = &package.title;
         items =
             vec![manifest::Item { id, title, launch: pages::COURSE.to_owned(), files: own_files }];
-        files.insert(pages::COURSE.to_owned(), FileContent::Text(pages::course(title, units)));
+        files.insert(pages::COURSE.to_owned(), FileContent::Text(pages::course(package, units)));
     }
-    files.insert(
-        "imsmanifest.xml".to_owned(),
-        FileContent::Text(manifest::write(title, &items, &shared)),
-    );
+    files.insert(MANIFEST.to_owned(), FileContent::Text(manifest::write(package, &items, &shared)));
     files
 }
 
@@ -181,6 +179,9 @@ impl Archive {
 }
 
 #[cfg(test)]
+mod revision_tests;
+
+#[cfg(test)]
 mod tests {
     use windtunnel_lesson::Lesson;
     use windtunnel_lesson::TEMPLATE;
@@ -192,7 +193,8 @@ mod tests {
     fn planned(text: &str, is_own: bool) -> BTreeMap<String, FileContent> {
         let lesson = Lesson::parse("one.md", text).unwrap();
         let unit = Unit { lesson, markdown: is_own.then(|| text.to_owned()) };
-        plan("Q&A", &[unit], Reporting::Combined, LISTED)
+        let units = [unit];
+        plan(&Package::new("Q&A", &units, Reporting::Combined, &[]).unwrap(), &units, LISTED)
     }
 
     #[test]
@@ -203,7 +205,8 @@ mod tests {
             (Reporting::Combined, vec!["course.html"]),
             (Reporting::PerLesson, vec!["launch-1.html", "launch-2.html"]),
         ] {
-            let mut files = plan("Q&A", &units, reporting, LISTED);
+            let mut files =
+                plan(&Package::new("Q&A", &units, reporting, &[]).unwrap(), &units, LISTED);
             let Some(FileContent::Text(manifest)) = files.remove("imsmanifest.xml") else {
                 panic!("no manifest")
             };

@@ -1,5 +1,7 @@
 //! Writes `imsmanifest.xml`, as chapter 2.3 of the SCORM 1.2 Content Aggregation Model describes it.
 
+use crate::package::Package;
+
 /// The most characters that the schema allows in a title.
 const MAX_TITLE_CHARS: usize = 200;
 
@@ -15,7 +17,7 @@ pub(super) struct Item<'a> {
 }
 
 /// Returns the manifest of a course. All its lessons need the `shared` files.
-pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> String {
+pub(super) fn write(package: &Package, items: &[Item<'_>], shared: &[String]) -> String {
     let mut contents = String::new();
     let mut resources = String::new();
     for Item { id, title, launch, files } in items {
@@ -33,8 +35,8 @@ pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> Strin
     </resource>"#
         );
     }
-    let identifier = identifier(title);
-    let title = title_element(title);
+    let identifier = escape(&package.identifier);
+    let title = title_element(&package.title);
     let shared = file_elements(shared);
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
@@ -61,7 +63,7 @@ pub(super) fn write(title: &str, items: &[Item<'_>], shared: &[String]) -> Strin
 
 /// Returns the identifier of a course. Platforms take packages with the same one for versions of one course,
 /// so letters outside ASCII must not be dropped: they are written as their numbers.
-fn identifier(title: &str) -> String {
+pub(super) fn identifier(title: &str) -> String {
     let letter =
         |c: char| if c.is_ascii() { c.to_string() } else { format!("u{:x}", u32::from(c)) };
     let words = title.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());

@@ -2,6 +2,7 @@
 
 use maud::{DOCTYPE, Html, html};
 
+use crate::package::{Package, record_key};
 use crate::unit::Unit;
 
 /// The script in which the owner of a copy for figures lists the origins of other sites.
@@ -13,9 +14,14 @@ pub(crate) const COURSE: &str = "course.html";
 /// The option that leaves out the tab *Program*, and with it the *Run* of samples.
 const PANELS_WITHOUT_PROGRAM: &str = "&panels=results,sequence,wire,console,legend";
 
-/// Returns the name of the launch page of the lesson with this index.
-pub(crate) fn launch_file(index: usize) -> String {
-    format!("launch-{}.html", index + 1)
+/// Returns the path of the launch page of the lesson with this name in its package.
+pub(crate) fn launch_file(name: &str) -> String {
+    format!("launch-{name}.html")
+}
+
+/// Returns the path of the page that plays the author's own lesson with this name in its package.
+pub(crate) fn own_page(name: &str) -> String {
+    format!("site/own-{name}.html")
 }
 
 /// Returns a page of the site that plays only its own content, or this lesson. A package lies on a school's
@@ -33,18 +39,21 @@ pub fn restrict_to_hosts(page: &str) -> String {
     page.replacen("<script", &format!(r#"<script src="{ALLOWED_HOSTS}"></script><script"#), 1)
 }
 
-/// Returns the page that frames the lesson with this index.
-pub(crate) fn launch(unit: &Unit, index: usize) -> String {
-    launch_page(&unit.lesson.title, [(index, unit)])
+/// Returns the page that frames one lesson, as an item of its own.
+pub(crate) fn launch(package: &Package, unit: &Unit) -> String {
+    let file = unit.lesson.file.to_string();
+    launch_page(package, &unit.lesson.title, std::slice::from_ref(unit), &[file])
 }
 
 /// Returns the page that frames one lesson after the other.
-pub(crate) fn course(title: &str, units: &[Unit]) -> String {
-    launch_page(title, units.iter().enumerate())
+pub(crate) fn course(package: &Package, units: &[Unit]) -> String {
+    launch_page(package, &package.title, units, &package.first_lessons)
 }
 
-/// Returns a launch page for lessons with their indexes. `launch.js` shows its menu if it has several.
-fn launch_page<'a>(title: &str, units: impl IntoIterator<Item = (usize, &'a Unit)>) -> String {
+/// Returns a launch page. `launch.js` shows its menu if it has several lessons. `by_position` has the files
+/// of the lessons to which a record from version 2.2 or earlier refers.
+fn launch_page(package: &Package, title: &str, units: &[Unit], by_position: &[String]) -> String {
+    let by_position: Vec<String> = by_position.iter().map(|file| record_key(file)).collect();
     let body = html! {
         main .launch {
             h1 { (title) }
@@ -52,9 +61,11 @@ fn launch_page<'a>(title: &str, units: impl IntoIterator<Item = (usize, &'a Unit
             p #notice role="alert" hidden {}
             p #back hidden { a href="index.html" { "All lessons" } }
             nav #course aria-label="Lessons" hidden {
-                select #lessons aria-label="Lesson" {
-                    @for (index, unit) in units {
-                        option value=(frame_address(unit, index)) { (unit.lesson.title) }
+                select #lessons aria-label="Lesson" data-by-position=(by_position.join(" ")) {
+                    @for unit in units {
+                        option value=(frame_address(package, unit)) data-key=(record_key(&unit.lesson.file)) {
+                            (unit.lesson.title)
+                        }
                     }
                 }
                 span #progress role="status" {}
@@ -62,24 +73,27 @@ fn launch_page<'a>(title: &str, units: impl IntoIterator<Item = (usize, &'a Unit
             }
             iframe #lesson title=(title) allow="fullscreen; clipboard-write" {}
         }
+        script src="record.js" {}
         script src="launch.js" {}
     };
     document(title, &body)
 }
 
-fn frame_address(unit: &Unit, index: usize) -> String {
+fn frame_address(package: &Package, unit: &Unit) -> String {
     let panels = if unit.languages().is_empty() { PANELS_WITHOUT_PROGRAM } else { "" };
-    format!("{}?embed=1{panels}", unit.packed_page(index))
+    format!("{}?embed=1{panels}", unit.packed_page(package))
 }
 
 /// Returns the list of lessons. Its links tell `launch.js` that no platform is to be expected.
-pub(crate) fn index(title: &str, units: &[Unit]) -> String {
+pub(crate) fn index(package: &Package, units: &[Unit]) -> String {
+    let title = &package.title;
     let body = html! {
         main .contents {
             h1 { (title) }
             ol {
-                @for (n, Unit { lesson, .. }) in units.iter().enumerate() {
-                    li { a href={ (launch_file(n)) "#site" } { (lesson.title) } p { (lesson.summary) } }
+                @for Unit { lesson, .. } in units {
+                    @let page = launch_file(&package.name_of(&lesson.file));
+                    li { a href={ (page) "#site" } { (lesson.title) } p { (lesson.summary) } }
                 }
             }
         }

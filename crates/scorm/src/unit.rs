@@ -3,6 +3,9 @@
 use windtunnel_engine::client::user_program::Language;
 use windtunnel_lesson::{Lesson, index, page};
 
+use crate::package::Package;
+use crate::pages;
+
 /// The site's folder with the editor and the runtimes.
 pub(crate) const PROGRAMS: &str = "programs/";
 
@@ -28,10 +31,10 @@ impl Unit {
         }
     }
 
-    /// Returns the path of that page in the package, given the index of the lesson.
-    pub(crate) fn packed_page(&self, index: usize) -> String {
+    /// Returns the path of that page in a package.
+    pub(crate) fn packed_page(&self, package: &Package) -> String {
         if self.markdown.is_some() {
-            format!("site/own-{}.html", index + 1)
+            pages::own_page(&package.name_of(&self.lesson.file))
         } else {
             format!("site/{}", self.site_page())
         }

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 use windtunnel_lesson::index::TALK_FOLDER;
-use windtunnel_model::lesson::{NextStep, TestState};
+use windtunnel_model::lesson::{LessonScore, NextStep, TestState};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::saved::LessonProgress;
 use windtunnel_player::{LessonCommand, PlayerCommand};
+use windtunnel_text::{count, list};
 
 use super::CurrentLesson;
 use super::text::go_to_open_part;
@@ -233,14 +234,16 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
         }
         lesson.with(|view| view.as_ref().map(|view| view.takeaway.clone()))
     });
+    let score = Memo::new(move |_| lesson.get()?.score.as_ref().and_then(describe_score));
     move || {
         takeaway.get().map(|takeaway| {
             let heading =
-                if takeaway.is_empty() { "Lesson completed" } else { "What you have learnt" };
+                if takeaway.is_empty() { "End of the lesson" } else { "What you have learnt" };
             view! {
                 <div class="sheet ending">
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
+                    {move || score.get().map(|text| view! { <p data-testid="score">{phrase(text)}</p> })}
                     <Show when=is_uncounted>
                         <p class="quiet">
                             "The link or file that you opened had already finished this lesson, so it does not \
@@ -253,6 +256,30 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
             }
         })
     }
+}
+
+/// Returns the sentences for a score; none for a lesson without questions and tasks.
+fn describe_score(score: &LessonScore) -> Option<String> {
+    let mut parts = Vec::new();
+    for (solved, noun, how) in [
+        (score.questions, "question", "right at the first try"),
+        (score.tasks, "task", "solved without help"),
+    ] {
+        if solved.of > 0 {
+            parts.push(format!("{} of {} {how}", solved.solved, count(solved.of as u64, noun)));
+        }
+    }
+    if parts.is_empty() {
+        return None;
+    }
+    let whose = if score.is_from_link { "The score in this link" } else { "Your score" };
+    let steps: Vec<String> = score.skipped.iter().map(usize::to_string).collect();
+    let skipped = match &steps[..] {
+        [] => String::new(),
+        [step] => format!(" Step {step} has no result."),
+        _ => format!(" Steps {} have no result.", list(&steps)),
+    };
+    Some(format!("{whose}: {}.{skipped}", parts.join(", ")))
 }
 
 /// Returns the link to a page to read after the lesson. It names the site, which any author can choose.

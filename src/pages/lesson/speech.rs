@@ -42,7 +42,7 @@ impl StepText {
             NextStep::Next if !awaits_design => {
                 texts.push("Press Next or Page Down to continue".to_owned());
             }
-            NextStep::End => texts.push(format!("Lesson completed. {}", view.takeaway)),
+            NextStep::End => texts.push(format!("End of the lesson. {}", view.takeaway)),
             _ => {}
         }
         Self { step: view.step, texts, is_end: view.next == NextStep::End }

@@ -29,9 +29,7 @@ const INVITATION: &str = "Change this text, or paste or drop a Markdown file.";
 pub(in crate::pages) struct DraftStore {
     /// The text in the editor.
     pub(super) text: Memo<String>,
-    /// True if the author wants a playground shown as a figure.
-    pub(super) wants_figure: Memo<bool>,
-    /// True if the text is a playground, and is wanted as a figure.
+    /// True if the text is a figure.
     pub(super) is_figure: Memo<bool>,
     /// The other drafts, the latest first.
     earlier: Memo<Vec<Draft>>,
@@ -49,10 +47,8 @@ impl DraftStore {
         });
         let text = Memo::new(move |_| drafts.read().open().text.clone());
         let earlier = Memo::new(move |_| drafts.read().earlier());
-        let wants_figure = Memo::new(move |_| drafts.read().open().wants_figure);
-        let is_figure =
-            Memo::new(move |_| wants_figure.get() && playground::is_playground(&text.read()));
-        Self { text, wants_figure, is_figure, earlier, drafts, note: RwSignal::default() }
+        let is_figure = Memo::new(move |_| lesson_editor::is_figure(&text.read()));
+        Self { text, is_figure, earlier, drafts, note: RwSignal::default() }
     }
 
     /// Returns the ID of the draft in the editor.
@@ -69,7 +65,7 @@ impl DraftStore {
     /// Draws the checkbox that turns a playground into a figure.
     pub(super) fn figure_checkbox(self) -> AnyView {
         let on_change = move |is_checked| self.change(|drafts| drafts.set_wants_figure(is_checked));
-        view! { <Checkbox checked=self.wants_figure on_change>{AS_FIGURE}</Checkbox> }.into_any()
+        view! { <Checkbox checked=self.is_figure on_change>{AS_FIGURE}</Checkbox> }.into_any()
     }
 
     /// Shows the lesson or the template that the address names. It becomes a draft when the author edits it.
@@ -88,6 +84,7 @@ impl DraftStore {
             drafts.open_linked(&text);
             if options.template.as_deref() == Some("playground") {
                 drafts.set_wants_figure(false);
+                drafts.renew_lesson_id();
             }
         });
         let has_others = !self.earlier.read_untracked().is_empty();
@@ -110,10 +107,20 @@ impl DraftStore {
         self.leave_link();
     }
 
-    /// Opens a text as a new draft of the same kind as the one before, and says so.
+    /// Opens a text as a new draft, and says so.
     fn replace(self, text: &str, what: &str) {
-        let wants_figure = self.wants_figure.get_untracked();
-        self.switch(what, |drafts| drafts.create(text, wants_figure));
+        self.switch(what, |drafts| drafts.create(text));
+    }
+
+    /// Stores the text in the editor, so that a package finds it again.
+    pub(super) fn keep_open(self) {
+        self.change(TabDrafts::keep_open);
+        self.leave_link();
+    }
+
+    /// Adds those of a package's lessons whose identities no draft has. The editor keeps its text.
+    pub(super) fn add_missing(self, texts: &[String]) {
+        self.change(|drafts| drafts.add_missing(texts));
     }
 
     /// Makes a change that puts another draft into the editor, and says so.
@@ -155,7 +162,11 @@ impl DraftStore {
             Ok(text) => {
                 let what = format!("a copy of “{}”", lesson_editor::title(&text));
                 self.switch(&what, |drafts| {
-                    drafts.create(&text, text == playground::FIGURE_TEMPLATE)
+                    drafts.create(&text);
+                    if text != playground::FIGURE_TEMPLATE {
+                        drafts.set_wants_figure(false);
+                        drafts.renew_lesson_id();
+                    }
                 });
             }
             Err(why) => self.note.set(format!("Nothing was copied. {why}")),

@@ -55,6 +55,8 @@ pub(super) fn Findings(
     trial: RwSignal<Option<TrialState>>,
     is_figure: Memo<bool>,
     reviewer: Reviewer,
+    /// The buttons beside the summary.
+    children: Children,
 ) -> impl IntoView {
     let summary = move || match verdict.read().as_ref() {
         Some(verdict) => lesson_editor::summary(verdict, trial.read().as_ref(), is_figure.get()),
@@ -81,7 +83,7 @@ pub(super) fn Findings(
     view! {
         <section class="findings" aria-label="Errors and advice">
             <div class="findings__state">
-                <p role="status">{move || phrase(summary())}</p>{reviewer.view()}
+                <p role="status">{move || phrase(summary())}</p>{reviewer.view()}{children()}
             </div>
             <ul>{replaced(rows)}</ul>
             <TestCheck verdict/>

@@ -7,17 +7,21 @@ mod freeze_guard;
 mod guide;
 mod own_page;
 pub(super) mod package;
+mod package_choice;
 mod preview;
 mod publish;
+mod solutions;
 mod start_from;
 mod test_check;
+
+use std::sync::Arc;
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::html::Textarea;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_lesson::playground;
 use windtunnel_lesson::third_party::{Audience, ReviewVerdict};
+use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::embed::USUAL_FIGURE_HEIGHT;
 use windtunnel_player::lesson_editor::{self, TrialState};
 use windtunnel_shapes::html;
@@ -35,6 +39,7 @@ use editor::{Editor, Findings};
 use freeze_guard::FreezeGuard;
 use guide::Guide;
 use own_page::PageOptions;
+use package_choice::PackageChoice;
 use preview::{FigurePreview, PagePreview, Playable};
 use publish::Publish;
 
@@ -58,10 +63,25 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     // None before the first review, and if the last one was stopped.
     let verdict = RwSignal::new(None::<ReviewVerdict>);
     let playable = RwSignal::new(None::<Playable>);
-    // None unless the verdict is that of a playground without errors.
+    // None unless the verdict has no errors, and its controls or its solutions are run.
     let trial = RwSignal::new(None::<TrialState>);
     // The number of changes to the text. A trial run ends at the next one.
     let edits = StoredValue::new(0_u64);
+    // The lesson of the current text, while its solutions wait to be run.
+    let unchecked = RwSignal::new(None::<Arc<Lesson>>);
+    let run_solutions = move || {
+        let Some(lesson) = unchecked.get_untracked() else { return };
+        unchecked.set(None);
+        let edit = edits.get_value();
+        trial.set(Some(TrialState::RunningSolutions));
+        spawn_local(async move {
+            if let Some(errors) =
+                solutions::run(lesson, || edits.try_get_value() == Some(edit)).await
+            {
+                trial.set(Some(TrialState::RanSolutions(errors)));
+            }
+        });
+    };
     let check = move |text: String| {
         let edit = edits.get_value();
         freeze_guard::mark(&text);
@@ -81,6 +101,10 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
             }
             let job = new_verdict.as_ref().and_then(|it| lesson_editor::trial_job(it, &text));
             trial.set(job.as_ref().map(|_| TrialState::Running));
+            if edits.get_value() == edit {
+                unchecked
+                    .set(new_verdict.as_ref().and_then(lesson_editor::with_unchecked_solutions));
+            }
             verdict.set(new_verdict);
             if let Some(job) = job
                 && let Some(state) = run_job(job, || edits.try_get_value() == Some(edit)).await
@@ -93,6 +117,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     Effect::new(move |before: Option<()>| {
         let typed = text.get();
         edits.update_value(|edits| *edits += 1);
+        unchecked.set(None);
         if guard.is_holding.get() {
             return;
         }
@@ -113,17 +138,26 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
     let options = PageOptions::default();
     let figure_height = RwSignal::new(USUAL_FIGURE_HEIGHT);
     // The preview keeps its kind while the text is broken. None before the first playable text.
-    let previews_figure = Memo::new(move |_| {
-        let is_playground =
-            playable.with(|it| Some(playground::is_playground(&it.as_ref()?.text)))?;
-        Some(is_playground && store.wants_figure.get())
-    });
+    let previews_figure =
+        Memo::new(move |_| playable.with(|it| Some(lesson_editor::is_figure(&it.as_ref()?.text))));
     let preview = move || match previews_figure.get() {
         Some(true) => view! { <FigurePreview playable theme height=figure_height/> }.into_any(),
         Some(false) => view! { <PagePreview playable theme/> }.into_any(),
         None => view! { <p class="write__empty quiet">{NO_PREVIEW}</p> }.into_any(),
     };
     let tab = RwSignal::new(PREVIEW);
+    // Code runs only when the author asks for it or is about to publish, because a link may have brought it.
+    Effect::new(move || {
+        let has_code = unchecked.with(|lesson| lesson.as_deref().map(lesson_editor::has_exercise));
+        if has_code.is_some_and(|has_code| !has_code || tab.get() == PUBLISH) {
+            run_solutions();
+        }
+    });
+    let run_button = move || {
+        let has_code = unchecked.read().as_deref().is_some_and(lesson_editor::has_exercise);
+        has_code.then(|| view! { <button type="button" class="btn" on:click=move |_| run_solutions()>"Run the solutions"</button> })
+    };
+    let choice = PackageChoice::new();
     let is_hidden = move |name: &'static str| move || tab.get() != name;
     view! {
         <div class="write" on:dragover=allow_drop on:drop=move |event| store.take_dropped(&event)>
@@ -138,7 +172,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                     <DraftButtons store/>
                     {guard.notice()}
                     <Editor store field verdict/>
-                    <Findings field verdict trial is_figure=store.is_figure reviewer/>
+                    <Findings field verdict trial is_figure=store.is_figure reviewer>{run_button}</Findings>
                 </section>
                 <section class="write__beside" aria-label="Preview and help">
                     <Tabs label="Beside the draft" names=TABS selected=tab/>
@@ -150,7 +184,7 @@ pub(super) fn WritePage(theme: RwSignal<Theme>) -> impl IntoView {
                         <Guide is_figure=store.is_figure is_playground/>
                     </div>
                     <div class="guide" role="tabpanel" aria-labelledby=tab_id(PUBLISH) hidden=is_hidden(PUBLISH)>
-                        {move || (tab.get() == PUBLISH).then(|| view! { <Publish store verdict options figure_height/> })}
+                        {move || (tab.get() == PUBLISH).then(|| view! { <Publish store verdict trial choice options figure_height/> })}
                     </div>
                 </section>
             </main>

@@ -2,12 +2,14 @@
 
 use leptos::prelude::*;
 use windtunnel_lesson::saved_run::link;
-use windtunnel_lesson::third_party::ReviewVerdict;
+use windtunnel_lesson::third_party::{ReviewVerdict, Severity};
 use windtunnel_lesson::{page, playground};
+use windtunnel_player::lesson_editor::TrialState;
 
 use super::drafts::DraftStore;
 use super::own_page::{OwnPage, PageOptions};
 use super::package::PackageForm;
+use super::package_choice::PackageChoice;
 use crate::browser::url_options::site_url;
 use crate::widgets::copy_field::CopyField;
 
@@ -16,6 +18,8 @@ use crate::widgets::copy_field::CopyField;
 pub(super) fn Publish(
     store: DraftStore,
     verdict: RwSignal<Option<ReviewVerdict>>,
+    trial: RwSignal<Option<TrialState>>,
+    choice: PackageChoice,
     options: PageOptions,
     /// The height that the preview of a figure has asked for.
     figure_height: RwSignal<u32>,
@@ -24,14 +28,20 @@ pub(super) fn Publish(
     let is_playground = Memo::new(move |_| playground::is_playground(&text.read()));
     let address =
         move |options: &str| format!("{}{options}{}", site_url(), link::encode(&text.read(), 0));
-    let has_no_errors =
-        move || verdict.read().iter().flat_map(ReviewVerdict::errors).next().is_none();
+    let has_no_errors = move || {
+        let (verdict, trial) = (verdict.read(), trial.read());
+        let reviewed = verdict.iter().flat_map(|verdict| &verdict.findings);
+        let mut findings = reviewed.chain(trial.iter().flat_map(TrialState::findings));
+        findings.all(|finding| finding.severity != Severity::Error)
+    };
+    let is_running = move || *trial.read() == Some(TrialState::RunningSolutions);
     view! {
         <p class="lesson-errors" hidden=has_no_errors>"Your draft has errors. Correct them before you publish it."</p>
+        <p class="notice" hidden=move || !is_running()>"Your solutions are running against their tests. Wait for the result before you publish."</p>
         <OwnPage store verdict options figure_height/>
         <section aria-labelledby="as-package" hidden=move || store.is_figure.get()>
             <h2 id="as-package">"As a SCORM package or a site"</h2>
-            <PackageForm store is_for_draft=true/>
+            <PackageForm store choice is_for_draft=true/>
         </section>
         <section aria-labelledby="as-presentation" hidden=move || store.is_figure.get()>
             <h2 id="as-presentation">"As a presentation"</h2>

@@ -7,10 +7,9 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use windtunnel_engine::kernel::{Job, Meter};
-use windtunnel_engine::world::World;
 use windtunnel_lesson::check::CheckedLine;
 use windtunnel_lesson::third_party::ReviewVerdict;
-use windtunnel_lesson::{Autoplay, Lesson, Playthrough, design_check, what_if_check};
+use windtunnel_lesson::{Lesson, design_check, solutions, what_if_check};
 use windtunnel_player::lesson_editor::has_design_task;
 use windtunnel_player::search_captions;
 
@@ -124,14 +123,10 @@ fn check_job(
     progress: Rc<design_check::CheckProgress>,
 ) -> Job<Vec<CheckedLine>> {
     Job::new(Meter::default(), async move |meter| {
-        let world = match World::build(lesson.topology.clone(), meter, World::MAX_SETUP).await {
-            Ok(world) => world,
-            Err(why) => return vec![CheckedLine { line: 1, is_ok: false, what: why.to_string() }],
+        let author = match solutions::play(lesson, meter).await {
+            Ok(author) => author,
+            Err(what) => return vec![CheckedLine { line: 1, is_ok: false, what }],
         };
-        let mut author = Autoplay::from(Playthrough::new(lesson, &world), world);
-        while author.advance(&mut |_| {}) {
-            meter.pause().await;
-        }
         let mut outcomes =
             design_check::check(author.play(), design_check::MAX_COMBINATIONS, &progress, meter)
                 .await;

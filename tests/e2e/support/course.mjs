@@ -16,6 +16,11 @@ export const TEMPLATE = read("content/templates/lesson.md");
 /** The playground that an author begins with. */
 export const PLAYGROUND = read("content/templates/playground.md");
 
+/** Returns the text in the editor without the lines that the editor writes. */
+export async function authored(editor) {
+  return (await editor.inputValue()).replace(/^(id|kind): .*\n/gm, "");
+}
+
 /** The challenge in the guide for authors: two sliders, and two tests. */
 export const HOMEWORK = /````markdown\n([\s\S]*?)````/.exec(read("docs/course.md"))[1];
 

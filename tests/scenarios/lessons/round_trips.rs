@@ -8,8 +8,8 @@ use windtunnel_lesson::Lesson;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_model::lesson::{LessonItem, NextStep};
-use windtunnel_player::host::{HostReport, Reporter};
-use windtunnel_player::saved::SavedWork;
+use windtunnel_player::host::{HostReport, Reporter, restore};
+use windtunnel_player::saved::{Capture, SavedWork};
 use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, SessionSource};
 use windtunnel_testing::{seeds, sweep_size};
 
@@ -50,7 +50,8 @@ struct User {
 }
 
 impl User {
-    fn new(lesson: &Arc<Lesson>, source: SessionSource, reporter: Reporter) -> Self {
+    fn new(lesson: &Arc<Lesson>, source: SessionSource) -> Self {
+        let reporter = Reporter::default();
         let learner = Learner { player: Player::open(source).unwrap(), did: Vec::new() };
         let mut user = Self { lesson: Arc::clone(lesson), learner, reporter, reports: Vec::new() };
         user.rest();
@@ -61,7 +62,7 @@ impl User {
     fn with_seed(file: &str, seed: u64) -> Self {
         let lesson = open(file);
         let source = SessionSource::Lesson(Arc::clone(&lesson), LessonStart::Step(0));
-        let mut user = Self::new(&lesson, source, Reporter::default());
+        let mut user = Self::new(&lesson, source);
         user.learner.did.push(format!("{file} with seed {seed}"));
         let mut rng = Rng::new(seed).fork(file);
         for _ in 0..=rng.below(MAX_ACTIONS) {
@@ -111,33 +112,31 @@ impl User {
     fn after(&self, trip: Trip) -> Self {
         let player = &self.learner.player;
         let lesson = Arc::clone(&self.lesson);
-        let work_as_json = |limits| {
-            let run = player.save(limits).encode_within(limits).unwrap();
-            serde_json::to_string(&SavedWork { run, ..SavedWork::default() }).unwrap()
-        };
+        let work_as_json = || Capture::new(player).unwrap().work.to_json();
         let work: SavedWork = match trip {
             Trip::Link => {
                 let run = SavedRun::decode(&player.playback().link().shareable().unwrap()).unwrap();
                 let source = SessionSource::Lesson(lesson, LessonStart::Link(run));
-                return Self::new(&self.lesson, source, Reporter::default());
+                return Self::new(&self.lesson, source);
             }
             Trip::HostState => {
-                let HostReport::State { state } = self.reporter.state(player) else {
+                let HostReport::State { state, .. } = Reporter::state(player) else {
                     panic!("no state")
                 };
                 assert!(state.len() <= Limits::HOST_STATE.chars);
                 let fresh = Player::for_lesson(lesson).unwrap();
-                let (source, reporter) = Reporter::restore(&fresh, &state).unwrap();
-                return Self::new(&self.lesson, source, reporter);
+                let source = restore(&fresh, &state).unwrap();
+                return Self::new(&self.lesson, source);
             }
-            Trip::Reload => serde_json::from_str(&work_as_json(Limits::SAVED)).unwrap(),
-            Trip::Download => SavedWork::from_file(&work_as_json(Limits::FILE)).unwrap(),
+            Trip::Reload => serde_json::from_str(&work_as_json()).unwrap(),
+            Trip::Download => SavedWork::from_file(&work_as_json()).unwrap(),
         };
         let source = SessionSource::from_saved(work.decode_run().unwrap(), Some(lesson));
-        Self::new(&self.lesson, source, Reporter::default())
+        Self::new(&self.lesson, source)
     }
 
-    /// Checks that a trip leads to the same world and step, and except for a link to the same answers.
+    /// Checks that a trip leads to the same world and step, and to the same answers. A link has those only
+    /// at the end of its lesson.
     fn check_survives(&mut self, trip: Trip) {
         let context = format!("{trip:?} after {:#?}", self.learner.did);
         let mut again = self.after(trip).learner.player;
@@ -145,9 +144,16 @@ impl User {
         assert_eq!(again.world().digest(), player.world().digest(), "{context}");
         assert_eq!(again.playback().inputs(), player.playback().inputs(), "{context}");
         assert_eq!(again.view_model().notice, None, "{context}");
-        let [mut place, again] = [&*player, &again].map(|it| it.save(Limits::FILE).place.unwrap());
+        let [mut place, mut again] =
+            [&*player, &again].map(|it| it.save(Limits::SAVED).place.unwrap());
         if trip == Trip::Link {
-            place.record.choices.fill(None);
+            let tries =
+                [&mut place, &mut again].map(|it| it.record.first_tries.take().unwrap_or_default());
+            if player.view_model().lesson.is_some_and(|view| view.score.is_some()) {
+                assert_eq!(tries[0].answers, tries[1].answers, "{context}");
+            } else {
+                place.record.choices.fill(None);
+            }
         }
         assert_eq!(again, place, "{context}");
     }

@@ -50,12 +50,17 @@ pub enum Attempt {
 
 /// Returns the tasks of a lesson that was played to its end, in order, without its exercises.
 pub fn tasks(author: &Playthrough) -> Vec<OpenTask<'_>> {
+    tasks_where(author, |goal| goal.exercise.is_none())
+}
+
+/// Returns some of the tasks of a lesson that was played to its end, in order.
+pub(super) fn tasks_where(author: &Playthrough, is_wanted: fn(&Goal) -> bool) -> Vec<OpenTask<'_>> {
     let mut open_tasks = Vec::new();
     for (log_index, (step, entry)) in author.log_by_step().enumerate() {
         let LessonEvent::Passed(item) = entry.event else { continue };
         let Some(item) = author.lesson().item(ItemId { step, item }) else { continue };
         if let Part::Goal(goal) = &item.part
-            && goal.exercise.is_none()
+            && is_wanted(goal)
             && let Some(before) = author.log()[..log_index].last()
         {
             let mut play = author.clone();

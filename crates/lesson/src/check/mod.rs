@@ -8,6 +8,7 @@ pub mod guessing;
 #[cfg(test)]
 mod last_call_tests;
 mod lesson;
+pub mod solutions;
 mod summary;
 pub mod third_party;
 pub mod what_if_check;

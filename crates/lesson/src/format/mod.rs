@@ -12,6 +12,7 @@ pub(crate) mod draw;
 pub(crate) mod error;
 mod focus;
 pub mod glossary;
+pub mod identity;
 pub mod index;
 pub(crate) mod kv_status;
 pub(crate) mod looks;

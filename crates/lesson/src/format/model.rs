@@ -27,8 +27,13 @@ pub const DEFAULT_TIMEOUT: Span = Span::secs(60);
 /// A lesson's file, parsed: its world, and the steps that are played in it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lesson {
-    /// The name of its file, for messages.
+    /// The name of its file, which is its identity. A third-party text has that of
+    /// [`identity::file`](crate::format::identity::file).
     pub file: Arc<str>,
+    /// True if its front matter has an `id`.
+    pub has_id: bool,
+    /// A digest of a third-party text, which tells its versions apart; 0 for a published one.
+    pub text_digest: u64,
     /// A digest of all that happens in it, without its prose. A learner's work fits every text with the same
     /// outline.
     pub outline: u64,

@@ -15,6 +15,12 @@ pub const FOLDER: &str = "playgrounds/";
 /// The folder of the figures of our chapters: small playgrounds that the page fetches.
 pub const FIGURE_FOLDER: &str = "figures/";
 
+/// The `kind` in the front matter of a file that the editor treats as a whole playground.
+pub const KIND: &str = "playground";
+
+/// The `kind` of a file that the editor treats as a figure, as it does one without a `kind`.
+pub const FIGURE_KIND: &str = "figure";
+
 /// The file of the playground for tutorials, which opens on its console.
 pub const EMPTY: &str = "playgrounds/empty.md";
 

@@ -6,6 +6,7 @@ use windtunnel_engine::kernel::{RecordedMoment, Time};
 use windtunnel_engine::nats::go_json::is_default;
 use windtunnel_engine::world::World;
 
+use crate::format::identity;
 use crate::format::model::Lesson;
 
 /// A place in a lesson. A playground has only one place, so only `file` and `outline` are set there.
@@ -37,7 +38,7 @@ pub struct Place {
     /// The learner's decisions, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub decisions: Vec<Decision>,
-    /// The learner's own record. A share link has none, and one that has is opened without it.
+    /// The learner's own record. A share link has one only at the end of its lesson.
     #[serde(default, skip_serializing_if = "is_default")]
     pub record: LearnerRecord,
 }
@@ -48,10 +49,11 @@ impl Lesson {
         Place { file: self.file.to_string(), outline: self.outline, ..Place::default() }
     }
 
-    /// Returns whether a saved place belongs to this lesson. The file name of a third-party lesson changes
-    /// with every word of it.
+    /// Returns whether a saved place belongs to this lesson. The outline stands in for the identity of a
+    /// third-party text that may have got another title, and of a place from version 2.2 or earlier.
     pub fn has_place(&self, place: &Place) -> bool {
-        *self.file == *place.file || (self.is_third_party && self.has_outline_of(place))
+        let lacks_id = !self.has_id || !place.file.starts_with(identity::FOLDER);
+        *self.file == *place.file || (self.is_third_party && lacks_id && self.has_outline_of(place))
     }
 
     /// Returns whether a place was saved in a text with the same outline.
@@ -74,6 +76,31 @@ pub struct LearnerRecord {
     pub has_tested_design: bool,
     /// The help with the tested tasks.
     pub help: Vec<SavedHelp>,
+    /// The outcomes that count for the score; none in a record from version 2.2 or earlier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_tries: Option<SavedTries>,
+}
+
+/// The outcome of the first try at each question and task of a lesson, in their order; none without a try.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SavedTries {
+    /// True if the first answer was right.
+    pub answers: Vec<Option<bool>>,
+    /// True if the task was solved without help.
+    pub tasks: Vec<Option<bool>>,
+    /// True if they came with a link, so they are shown but earn nothing.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_from_link: bool,
+}
+
+/// The share of some questions or tasks that a learner has solved.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct Solved {
+    /// The number that they solved at the first try, before any look at the solution.
+    pub solved: usize,
+    /// The number of all, tried or not.
+    pub of: usize,
 }
 
 /// A learner's choice for a question.

@@ -42,6 +42,7 @@ pub fn panel(play: &Playthrough, world: &World, is_free: bool) -> LessonView {
         needed_panels(&lesson.panels(here), lesson.requested_panels(here), exercise.is_some());
     let mut view = LessonView {
         file: lesson.file.clone(),
+        text_digest: lesson.text_digest,
         docs: lesson.docs.clone(),
         minutes: lesson.minutes,
         is_third_party: lesson.is_third_party,

@@ -1,6 +1,7 @@
 //! The protocol between an embed and the page around it, as far as it needs the engine: the messages, and
 //! what they mean for a player. `src/js/host.js` has the envelope, and the messages that a still can answer.
 
+mod progress;
 mod reporter;
 mod state;
 
@@ -17,7 +18,8 @@ use super::player::command::{Direction, LessonCommand, PlayerCommand};
 use super::shared_link;
 
 pub use reporter::Reporter;
-pub use state::StateError;
+pub use state::{StateError, restore};
+pub use windtunnel_lesson::place::Solved;
 
 /// A message from the host.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -106,6 +108,8 @@ pub enum HostReport {
         tasks: Solved,
         /// Those of them that have tests.
         tested: Solved,
+        /// The steps with a question or task that the learner has never tried.
+        skipped: Vec<usize>,
     },
     /// A key of the remote control found no further step, so the host may go to another slide.
     End {
@@ -116,6 +120,9 @@ pub enum HostReport {
     State {
         /// Up to 4,096 characters that are safe in a URL.
         state: String,
+        /// A state of a few characters with only the step and the first tries; empty without a lesson or
+        /// playground.
+        progress: String,
     },
     /// A request was refused, and nothing has changed.
     Error {
@@ -130,15 +137,6 @@ pub struct Score {
     /// The number of questions whose first answer was right.
     pub correct: usize,
     /// The number of the lesson's questions, answered or not.
-    pub of: usize,
-}
-
-/// The tasks that a learner has solved.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
-pub struct Solved {
-    /// The number of tasks that they did themselves, before any look at the solution.
-    pub solved: usize,
-    /// The number of tasks, done or not.
     pub of: usize,
 }
 

@@ -1,27 +1,20 @@
-//! Follows a learner through a lesson, keeps the score, and makes the reports for the host page.
+//! Follows a learner through a lesson, and makes the reports for the host page.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use windtunnel_lesson::{ItemId, Lesson, Playthrough, WaitReason, page};
+use windtunnel_lesson::place::SavedTries;
+use windtunnel_lesson::{Lesson, WaitReason, page};
 
-use super::state::{self, Answers, StateError};
-use super::{HostReport, Score, Solved};
-use crate::player::{ActionState, Player, SessionFingerprint, SessionSource};
+use super::{HostReport, Score, state};
+use crate::player::{ActionState, Player, SessionFingerprint};
 
 /// The learner's progress in the lesson that is shown, as far as the host has heard of it.
 #[derive(Debug, Default)]
 pub struct Reporter {
-    /// The lesson's file.
-    file: Option<Arc<str>>,
-    /// The first answer to each question, and the first outcome of each task. These survive *Take this step
-    /// again*, unlike the lesson's own answers.
-    answers: Answers,
-    /// The questions that had an answer at the previous call. Answers that come with a link are not the
-    /// learner's.
-    answered: BTreeSet<ItemId>,
-    /// The tasks that were done when the lesson was opened, likewise.
-    done_before: BTreeSet<ItemId>,
+    /// The lesson's file, and the digest of its text.
+    version: Option<(Arc<str>, u64)>,
+    /// The learner's first tries at the previous call.
+    tries: SavedTries,
     /// The first answers whose result the learner has yet to see.
     unreported: Vec<HostReport>,
     /// The index of the step that was reported last.
@@ -39,13 +32,12 @@ pub struct Reporter {
 }
 
 impl Reporter {
-    fn new(player: &Player, play: &Playthrough, answers: Answers) -> Self {
-        Self {
-            file: Some(Arc::clone(&play.lesson().file)),
-            answers,
-            answered: play.verdicts().map(|(question, _)| question).collect(),
-            done_before: player.playback().task_outcomes().map(|(task, _)| task).collect(),
-            ..Self::default()
+    /// Starts over if another lesson is shown. The tries with which it has opened are no news.
+    fn follow(&mut self, player: &Player, lesson: &Lesson) {
+        let version = Some((Arc::clone(&lesson.file), lesson.text_digest));
+        if self.version != version {
+            let tries = player.playback().own_first_tries().save(lesson);
+            *self = Self { version, tries, ..Self::default() };
         }
     }
 
@@ -56,30 +48,21 @@ impl Reporter {
         }
         let Some(play) = player.playback().playthrough() else { return Vec::new() };
         let lesson = play.lesson();
-        if self.file.as_ref() != Some(&lesson.file) {
-            // A reporter that has seen no lesson yet may hold the answers from a restored state, which are
-            // kept.
-            let answers = std::mem::take(&mut self.answers);
-            *self =
-                Self::new(player, play, if self.file.is_none() { answers } else { Answers::new() });
-        }
+        self.follow(player, lesson);
         let name = || page::name(&lesson.file).to_owned();
-        let answers_before = self.answers.len();
-        let verdicts: BTreeMap<_, _> = play.verdicts().collect();
-        for (&question, &correct) in &verdicts {
-            if !self.answered.contains(&question) && !self.answers.contains_key(&question) {
-                self.answers.insert(question, correct);
+        let tries = player.playback().own_first_tries().save(lesson);
+        let answers = self.tries.answers.iter().zip(&tries.answers);
+        for ((question, _), answer) in lesson.predictions().zip(answers) {
+            if let (None, &Some(correct)) = answer {
                 let step = question.step + 1;
                 self.unreported.push(HostReport::Answered { lesson: name(), step, correct });
             }
         }
-        self.answered = verdicts.into_keys().collect();
-        for (task, is_solved) in player.playback().task_outcomes() {
-            if !self.done_before.contains(&task) && !self.answers.contains_key(&task) {
-                self.answers.insert(task, is_solved);
-                self.logged = None;
-            }
+        if self.tries.tasks != tries.tasks {
+            self.logged = None;
         }
+        let has_new_try = self.tries != tries;
+        self.tries = tries;
 
         let step = play.chosen_step();
         let is_at_rest = !player.runner().is_showing();
@@ -87,8 +70,8 @@ impl Reporter {
         let revision = player.playback().revision();
         if !has_step_changed && !is_at_rest {
             // The learner may leave while an outcome is playing, so the state cannot wait for its end.
-            let has_news = self.answers.len() > answers_before
-                || (player.is_showing_step() && self.revision != Some(revision));
+            let has_news =
+                has_new_try || (player.is_showing_step() && self.revision != Some(revision));
             return if has_news { vec![self.report_state(player, lesson)] } else { Vec::new() };
         }
         let mut reports = std::mem::take(&mut self.unreported);
@@ -102,7 +85,7 @@ impl Reporter {
             reports.push(self.report_state(player, lesson));
         }
         if is_at_rest && play.pending_wait() == Some(WaitReason::End) {
-            reports.extend(self.report_completion(lesson));
+            reports.extend(self.report_completion(player, lesson));
         }
         reports
     }
@@ -113,25 +96,21 @@ impl Reporter {
     }
 
     fn report_state(&mut self, player: &Player, lesson: &Lesson) -> HostReport {
-        let state = state::encode_lesson(player, lesson, &self.answers);
+        let state = state::encode_lesson(player, lesson);
         self.lacks_actions = state.lacks_actions;
         self.revision = Some(player.playback().revision());
-        HostReport::State { state: state.text }
+        HostReport::State { state: state.text, progress: state.progress }
     }
 
     /// Returns the report that a lesson is completed, unless the host has had the very same one.
-    fn report_completion(&mut self, lesson: &Lesson) -> Option<HostReport> {
-        let count = |places: Vec<ItemId>| Solved {
-            solved: places.iter().filter(|place| self.answers.get(place) == Some(&true)).count(),
-            of: places.len(),
-        };
-        let questions = count(lesson.predictions().map(|(place, _)| place).collect());
-        let tested = lesson.goals().filter(|(_, goal)| goal.is_tested());
+    fn report_completion(&mut self, player: &Player, lesson: &Lesson) -> Option<HostReport> {
+        let score = player.playback().own_first_tries().score(lesson);
         let report = HostReport::Completed {
             lesson: page::name(&lesson.file).to_owned(),
-            score: Score { correct: questions.solved, of: questions.of },
-            tasks: count(lesson.goals().map(|(place, _)| place).collect()),
-            tested: count(tested.map(|(place, _)| place).collect()),
+            score: Score { correct: score.questions.solved, of: score.questions.of },
+            tasks: score.tasks,
+            tested: score.tested,
+            skipped: score.skipped,
         };
         (self.completed.replace(report.clone()).as_ref() != Some(&report)).then_some(report)
     }
@@ -139,9 +118,7 @@ impl Reporter {
     /// Reports the state of a playground after each action and again after its effects. The first action also
     /// counts as completing the playground.
     fn poll_playground(&mut self, player: &Player, playground: &Lesson) -> Vec<HostReport> {
-        if self.file.as_ref() != Some(&playground.file) {
-            *self = Self { file: Some(Arc::clone(&playground.file)), ..Self::default() };
-        }
+        self.follow(player, playground);
         let lesson = page::name(&playground.file).to_owned();
         let revision = player.playback().revision();
         let mut reports = Vec::new();
@@ -156,32 +133,22 @@ impl Reporter {
             reports.push(self.report_state(player, playground));
         }
         if !player.playback().inputs().is_empty() {
-            reports.extend(self.report_completion(playground));
+            reports.extend(self.report_completion(player, playground));
         }
         reports
     }
 
     /// Returns the state of a player, or an error if that is too large.
-    pub fn state(&self, player: &Player) -> HostReport {
-        let state = match player.playback().lesson_or_playground() {
-            Some(lesson) => Ok(state::encode_lesson(player, lesson, &self.answers).text),
-            None => state::encode_run(player),
-        };
-        match state {
-            Ok(state) => HostReport::State { state },
+    pub fn state(player: &Player) -> HostReport {
+        if let Some(lesson) = player.playback().lesson_or_playground() {
+            let state = state::encode_lesson(player, lesson);
+            return HostReport::State { state: state.text, progress: state.progress };
+        }
+        match state::encode_run(player) {
+            Ok(state) => HostReport::State { state, progress: String::new() },
             Err(why) => HostReport::Error {
                 message: format!("This run is too large to save as a state: {why}."),
             },
         }
-    }
-
-    /// Decodes a state of what `shown` plays. Returns the source to open and a reporter
-    /// for it.
-    ///
-    /// # Errors
-    /// The state is damaged, or belongs to something else.
-    pub fn restore(shown: &Player, text: &str) -> Result<(SessionSource, Self), StateError> {
-        let (source, answers) = state::restore(shown, text)?;
-        Ok((source, Self { answers, ..Self::default() }))
     }
 }

@@ -1,14 +1,14 @@
 //! The state of an embed: a saved run with the learner's score, as a short text that its host can store.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use windtunnel_lesson::limits::Limits;
-use windtunnel_lesson::place::Place;
+use windtunnel_lesson::place::{Place, SavedTries};
 use windtunnel_lesson::saved_run::{self, FormatError, SavedRun};
-use windtunnel_lesson::{ItemId, Lesson, Playthrough, page};
+use windtunnel_lesson::{Lesson, Playthrough, page};
 
+use super::progress;
 use crate::player::{LessonStart, Player, SessionSource};
 
 /// The reason why a state cannot be restored.
@@ -20,15 +20,12 @@ pub enum StateError {
     /// It belongs to the content with this description.
     #[error("The state belongs to {0}. Open that first.")]
     OtherContent(String),
-    /// More than the prose of the lesson differs from when it was saved. The learner should hear of that.
+    /// It belongs to another third-party lesson, or to a step that is gone. The learner should hear of that.
     #[error(
         "Your saved work cannot be restored: this lesson has changed, or the work belongs to another one."
     )]
     LessonChanged,
 }
-
-/// True if the first answer to a question was right, or a task was solved without help; by their places.
-pub(super) type Answers = BTreeMap<ItemId, bool>;
 
 /// The decoded state of an embed.
 #[derive(Debug, Serialize, Deserialize)]
@@ -57,36 +54,35 @@ impl HostState {
 /// The text of a state.
 pub(super) struct Encoded {
     pub(super) text: String,
+    /// The state without the run: see [`progress`].
+    pub(super) progress: String,
     /// True if there was no room for the user's actions.
     pub(super) lacks_actions: bool,
 }
 
 /// Encodes the state of a lesson or playground. If that is too long, it leaves out the starting world, and
-/// then all of the run but its step.
-pub(super) fn encode_lesson(player: &Player, lesson: &Lesson, answers: &Answers) -> Encoded {
+/// then the run.
+pub(super) fn encode_lesson(player: &Player, lesson: &Lesson) -> Encoded {
     let mut run = player.save(Limits::SAVED);
+    let place = run.place.get_or_insert_with(|| lesson.first_place());
     // The host has heard of a step as soon as it is chosen, so its state must lead into it.
-    let step = player.playback().playthrough().map_or(0, Playthrough::chosen_step);
-    if let Some(place) = &mut run.place {
-        place.step = step;
-    }
-    let mut state = HostState {
-        run,
-        answers: lesson.predictions().map(|(id, _)| answers.get(&id).copied()).collect(),
-        tasks: lesson.goals().map(|(id, _)| answers.get(&id).copied()).collect(),
-    };
+    place.step = player.playback().playthrough().map_or(0, Playthrough::chosen_step);
+    // The learner's own tries have fields beside the run.
+    place.record.first_tries.take_if(|tries| !tries.is_from_link);
+    let tries = player.playback().own_first_tries().save(lesson);
+    let progress = progress::encode(lesson, place, &tries);
+    let mut state = HostState { run, answers: tries.answers, tasks: tries.tasks };
     // A lesson always builds its own world.
     if lesson.is_playground
         && let Ok(text) = state.encode()
     {
-        return Encoded { text, lacks_actions: false };
+        return Encoded { text, progress, lacks_actions: false };
     }
     state.run.start = None;
-    if let Ok(text) = state.encode() {
-        return Encoded { text, lacks_actions: false };
+    match state.encode() {
+        Ok(text) => Encoded { text, progress, lacks_actions: false },
+        Err(_) => Encoded { text: progress.clone(), progress, lacks_actions: true },
     }
-    state.run = SavedRun::default().at_place(Some(Place { step, ..lesson.first_place() }));
-    Encoded { text: state.encode().unwrap_or_default(), lacks_actions: true }
 }
 
 /// Returns the state of a run that has no lesson or playground, or the limit that it exceeds.
@@ -94,19 +90,25 @@ pub(super) fn encode_run(player: &Player) -> Result<String, FormatError> {
     HostState { run: player.save(Limits::LINK), answers: Vec::new(), tasks: Vec::new() }.encode()
 }
 
-/// Returns the source of a state of what `shown` plays, and the first answers. An empty text stands for the
-/// beginning.
-pub(super) fn restore(shown: &Player, text: &str) -> Result<(SessionSource, Answers), StateError> {
+/// Returns the source of a state of what `shown` plays. An empty text stands for the beginning.
+///
+/// # Errors
+/// The state is damaged, or belongs to something else.
+pub fn restore(shown: &Player, text: &str) -> Result<SessionSource, StateError> {
     if text.is_empty() {
-        return Ok((shown.playback().beginning(), Answers::new()));
+        return Ok(shown.playback().beginning());
     }
-    let HostState { run, answers, tasks } = HostState::decode(text)?;
     let lesson = shown.playback().lesson_or_playground();
-    let Some(place) = &run.place else {
+    if text.starts_with(progress::PREFIX) {
+        let lesson = lesson.ok_or_else(|| StateError::OtherContent("a lesson".to_owned()))?;
+        return without_run(lesson, progress::decode(lesson, text).ok_or(FormatError::Damaged)?);
+    }
+    let HostState { mut run, answers, tasks } = HostState::decode(text)?;
+    let Some(place) = &mut run.place else {
         if lesson.is_some() || run.start.as_deref() != Some(shown.playback().start_topology()) {
             return Err(StateError::OtherContent("a link with custom clusters".to_owned()));
         }
-        return Ok((SessionSource::Saved(run), Answers::new()));
+        return Ok(SessionSource::Saved(run));
     };
     let Some(lesson) = lesson.filter(|lesson| lesson.has_place(place)) else {
         if lesson.is_some_and(|lesson| lesson.is_third_party) {
@@ -114,15 +116,21 @@ pub(super) fn restore(shown: &Player, text: &str) -> Result<(SessionSource, Answ
         }
         return Err(StateError::OtherContent(format!("the lesson {:?}", page::name(&place.file))));
     };
-    let questions: Vec<_> = lesson.predictions().map(|(question, _)| question).collect();
-    if place.step >= lesson.steps.len() || answers.len() != questions.len() {
+    let has_other_questions = answers.len() != lesson.predictions().count();
+    if place.step >= lesson.steps.len() || has_other_questions {
         return Err(StateError::LessonChanged);
     }
-    let tasks = lesson.goals().map(|(task, _)| task).zip(tasks);
-    let answers = questions.into_iter().zip(answers).chain(tasks);
-    let answers = answers.filter_map(|(item, answer)| Some((item, answer?))).collect();
-    // A run that had no room ends before its world begins.
-    let start =
-        if run.end.position == 0 { LessonStart::Step(place.step) } else { LessonStart::Saved(run) };
-    Ok((SessionSource::Lesson(Arc::clone(lesson), start), answers))
+    place.record.first_tries.get_or_insert(SavedTries { answers, tasks, is_from_link: false });
+    // Up to version 2.2, a run that had no room ended before its world began.
+    if run.end.position == 0 {
+        return without_run(lesson, Place { furthest: place.step, ..place.clone() });
+    }
+    Ok(SessionSource::Lesson(Arc::clone(lesson), LessonStart::Saved(run)))
+}
+
+fn without_run(lesson: &Arc<Lesson>, place: Place) -> Result<SessionSource, StateError> {
+    if place.step > place.furthest || place.furthest >= lesson.steps.len() {
+        return Err(StateError::LessonChanged);
+    }
+    Ok(SessionSource::Lesson(Arc::clone(lesson), LessonStart::Place(place.into())))
 }

@@ -2,6 +2,7 @@
 
 use proptest::prelude::*;
 use serde_json::json;
+use windtunnel_lesson::identity;
 use windtunnel_lesson::third_party::{Audience, Review};
 
 use super::*;
@@ -34,7 +35,7 @@ impl Embed {
     fn poll_reports(&mut self) -> Vec<HostReport> {
         let mut reports = self.reporter.poll(&self.player);
         reports.retain(|report| {
-            let HostReport::State { state } = report else { return true };
+            let HostReport::State { state, .. } = report else { return true };
             self.state.clone_from(state);
             false
         });
@@ -58,16 +59,22 @@ impl Embed {
     }
 
     fn get_state(&self) -> String {
-        match self.reporter.state(&self.player) {
-            HostReport::State { state } => state,
+        match Reporter::state(&self.player) {
+            HostReport::State { state, .. } => state,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    fn get_progress(&self) -> String {
+        match Reporter::state(&self.player) {
+            HostReport::State { progress, .. } => progress,
             other => panic!("{other:?}"),
         }
     }
 
     fn set_state(&mut self, state: &str) -> Result<Vec<HostReport>, String> {
-        let (source, reporter) =
-            Reporter::restore(&self.player, state).map_err(|why| why.to_string())?;
-        (self.player, self.reporter) = (Player::open(source).unwrap(), reporter);
+        let source = restore(&self.player, state).map_err(|why| why.to_string())?;
+        (self.player, self.reporter) = (Player::open(source).unwrap(), Reporter::default());
         Ok(self.play_to_rest())
     }
 }
@@ -82,11 +89,16 @@ fn answered(correct: bool) -> HostReport {
 }
 
 fn completed(correct: usize, solved: usize) -> HostReport {
+    completed_without(&[], correct, solved)
+}
+
+fn completed_without(skipped: &[usize], correct: usize, solved: usize) -> HostReport {
     HostReport::Completed {
         lesson: "test".to_owned(),
         score: Score { correct, of: 1 },
         tasks: Solved { solved, of: 1 },
         tested: Solved::default(),
+        skipped: skipped.to_vec(),
     }
 }
 
@@ -122,7 +134,9 @@ fn only_the_first_answer_counts_even_across_a_state() {
 fn a_skipped_question_earns_nothing_until_it_is_answered() {
     let mut embed = Embed::for_lesson(&small_lesson());
     assert_eq!(embed.act(GoTo(1)), [step(1), step(2)]);
-    assert_eq!(embed.act(DoIt), [completed(0, 0)]);
+    assert_eq!(embed.act(DoIt), [completed_without(&[1], 0, 0)]);
+    let mut later = Embed::for_lesson(&small_lesson());
+    assert_eq!(later.set_state(&embed.state).unwrap(), [step(2), completed_without(&[1], 0, 0)]);
     for command in [Back, Again, Choose(1, Some(0)), Next] {
         embed.act(command);
     }
@@ -220,7 +234,8 @@ fn work_is_kept_when_only_the_prose_of_its_lesson_changes() {
 fn the_learner_hears_if_work_does_not_fit_a_changed_lesson() {
     let changed = LESSON.replace("orders.new", "orders.other");
     let state = third_party_embed(LESSON).get_state();
-    let why = third_party_embed(&changed).set_state(&state).unwrap_err();
+    let retitled = identity::with_value(&changed, "title", Some("Other"));
+    let why = third_party_embed(&retitled).set_state(&state).unwrap_err();
     assert_eq!(why, StateError::LessonChanged.to_string());
 
     let mut built_in = Embed::for_lesson(&small_lesson());
@@ -229,6 +244,80 @@ fn the_learner_hears_if_work_does_not_fit_a_changed_lesson() {
     let mut later = Embed::for_lesson(&parse_lesson(&changed));
     assert_eq!(later.set_state(&built_in.state).unwrap(), [step(2)]);
     assert!(later.player.view_model().notice.is_some());
+}
+
+#[test]
+fn a_state_belongs_to_the_id_of_its_lesson_whatever_the_text() {
+    let with_id = |text: &str, id| identity::with_value(text, "id", Some(id));
+    let mut embed = third_party_embed(&with_id(LESSON, "one"));
+    embed.act(Choose(1, Some(0)));
+    embed.act(Next);
+    let changed = LESSON.replace("orders.new", "orders.other");
+    let changed = identity::with_value(&changed, "title", Some("Other"));
+    let mut later = third_party_embed(&with_id(&changed, "one"));
+    later.set_state(&embed.state).unwrap();
+    assert_eq!(later.get_progress(), embed.get_progress());
+    let why = third_party_embed(&with_id(LESSON, "two")).set_state(&embed.state).unwrap_err();
+    assert_eq!(why, StateError::LessonChanged.to_string());
+}
+
+#[test]
+fn the_progress_alone_shows_a_finished_lesson_with_its_answers_and_score() {
+    for (choice, progress) in [(0, "Y"), (1, "1")] {
+        let mut embed = Embed::for_lesson(&small_lesson());
+        for command in [Choose(1, Some(choice)), Next] {
+            embed.act(command);
+        }
+        embed.player.enter("nats pub -J orders.new mine");
+        let end = embed.play_to_rest();
+        assert!(embed.get_progress().ends_with(&format!(".{progress}.Y")));
+        let mut later = Embed::for_lesson(&small_lesson());
+        assert_eq!(later.set_state(&embed.get_progress()).unwrap()[1..], end);
+        assert_eq!(later.player.panel().score, embed.player.panel().score);
+        let answers: Vec<_> = later.player.playback().playthrough().unwrap().answers().collect();
+        assert_eq!(answers, [Some(choice)]);
+        for command in [Back, Again, Choose(1, Some(1 - choice)), Next, DoIt] {
+            later.act(command);
+        }
+        assert_eq!(later.player.panel().score, embed.player.panel().score, "the first try counts");
+    }
+    for wrong in ["p.", "p.1.1.0.Y", "p.x.1.0..", "p.0.9.0..", "p.1.0.0.."] {
+        assert!(Embed::for_lesson(&small_lesson()).set_state(wrong).is_err(), "{wrong}");
+    }
+}
+
+#[test]
+fn a_jump_over_a_tested_task_is_reported_as_skipped() {
+    let challenge = read_lesson("challenges/bill-every-order.md");
+    let (task, _) = challenge.goals().next().unwrap();
+    let mut embed = Embed::for_lesson(&challenge);
+    embed.act(GoTo(challenge.steps.len() - 1));
+    let score = embed.player.playback().own_first_tries().score(&challenge);
+    assert!(score.skipped.contains(&(task.step + 1)), "{score:?}");
+}
+
+#[test]
+fn the_link_of_a_finished_lesson_shows_its_answers_and_score_but_earns_nothing() {
+    let mut embed = Embed::for_lesson(&small_lesson());
+    for command in [Choose(1, Some(1)), Again, Choose(1, Some(0)), Next] {
+        embed.act(command);
+    }
+    embed.player.enter("nats pub -J orders.new mine");
+    embed.play_to_rest();
+    let link = SavedRun::decode(&embed.player.playback().link().encode()).unwrap();
+    let source = SessionSource::Lesson(small_lesson(), LessonStart::Link(link));
+    let mut other = Embed::new(Player::open(source).unwrap());
+    assert_eq!(other.play_to_rest(), [step(2), completed_without(&[1, 2], 0, 0)]);
+    let mut expected = embed.player.panel().score.clone().unwrap();
+    assert_eq!((expected.questions.solved, expected.tasks.solved), (0, 1));
+    expected.is_from_link = true;
+    let mut reloaded = Embed::for_lesson(&small_lesson());
+    reloaded.set_state(&other.state).unwrap();
+    for embed in [&mut other, &mut reloaded] {
+        assert_eq!(embed.player.panel().score.as_ref(), Some(&expected));
+        let answers: Vec<_> = embed.player.playback().playthrough().unwrap().answers().collect();
+        assert_eq!(answers, [Some(0)]);
+    }
 }
 
 /// Returns a text that cannot be packed into a state.
@@ -330,6 +419,7 @@ fn reports_have_the_published_form() {
             json!({
                 "type": "completed", "lesson": "test", "score": score,
                 "tasks": { "solved": 0, "of": 1 }, "tested": { "solved": 0, "of": 0 },
+                "skipped": [],
             }),
         ]
     );
@@ -351,7 +441,7 @@ fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
     let mut embed = Embed::for_world("one-order");
     embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
     embed.play_to_rest();
-    let report = embed.reporter.state(&embed.player);
+    let report = Reporter::state(&embed.player);
     assert!(
         matches!(&report, HostReport::Error { message } if message.contains("4096")),
         "{report:?}"

@@ -2,45 +2,79 @@
 //! list only when the author edits or deletes it.
 
 use serde::{Deserialize, Serialize};
-use windtunnel_lesson::TEMPLATE;
-use windtunnel_lesson::playground;
+use windtunnel_lesson::{TEMPLATE, identity, playground};
+
+use super::{as_figure, with_id};
 
 /// The bytes that an edit can always remove without leaving an earlier draft.
 const MAX_SMALL_EDIT_BYTES: usize = 100;
 
 /// The identity of a draft, which stays while its text and its place in the list change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DraftId(u64);
 
 /// A lesson, playground or figure that the author is writing.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Draft {
     /// Its identity.
     pub id: DraftId,
     /// Its Markdown.
     pub text: String,
-    /// True if a playground is shown as a figure. The text does not say so: both have the same format.
-    pub wants_figure: bool,
+    /// True if a package has it, whose next version needs it even if it is an unchanged template.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_packed: bool,
 }
 
 impl Draft {
-    /// Creates a draft of a text whose kind is not known. Of all playgrounds, only the template is no figure.
-    fn of_unknown_kind(id: DraftId, text: String) -> Self {
-        Self { id, wants_figure: text != playground::TEMPLATE, text }
+    const fn new(id: DraftId, text: String) -> Self {
+        Self { id, text, is_packed: false }
     }
 
-    /// Returns whether the text is worth keeping: it is neither empty nor an unchanged template.
-    fn is_work(&self) -> bool {
+    /// Returns whether the text is worth keeping: it is packed, or neither empty nor an unchanged template.
+    pub fn is_work(&self) -> bool {
         let templates = [TEMPLATE, playground::TEMPLATE, playground::FIGURE_TEMPLATE];
-        !self.text.trim().is_empty() && !templates.contains(&self.text.as_str())
+        self.is_packed
+            || !(self.text.trim().is_empty() || templates.contains(&&*authored(&self.text)))
     }
 }
 
+/// Returns a text without the lines that the editor writes.
+fn authored(text: &str) -> String {
+    identity::with_value(&identity::with_value(text, "id", None), "kind", None)
+}
+
 /// The author's drafts, as the browser stores them.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Drafts {
     /// The draft that was edited or opened last comes first.
     all: Vec<Draft>,
+}
+
+/// The drafts as the browser has them since version 2.2.
+#[derive(Deserialize)]
+struct StoredDrafts {
+    all: Vec<StoredDraft>,
+}
+
+#[derive(Deserialize)]
+struct StoredDraft {
+    id: DraftId,
+    text: String,
+    /// The kind of a draft from an earlier version, whose text has neither `kind` nor `id`.
+    wants_figure: Option<bool>,
+    #[serde(default)]
+    is_packed: bool,
+}
+
+impl StoredDraft {
+    fn migrate(self) -> Draft {
+        let text = match self.wants_figure {
+            None => self.text,
+            Some(true) => with_id(&self.text),
+            Some(false) => with_id(&as_figure(&self.text, false)),
+        };
+        Draft { id: self.id, text, is_packed: self.is_packed }
+    }
 }
 
 /// The drafts as version 2.1 stored them, without IDs and kinds.
@@ -53,8 +87,8 @@ struct PlainTexts {
 impl Drafts {
     /// Reads the stored list. A damaged one becomes an earlier draft, so that saving does not overwrite it.
     pub fn from_json(json: &str) -> Self {
-        if let Ok(drafts) = serde_json::from_str(json) {
-            return drafts;
+        if let Ok(StoredDrafts { all }) = serde_json::from_str(json) {
+            return Self { all: all.into_iter().map(StoredDraft::migrate).collect() };
         }
         let PlainTexts { text, earlier } = serde_json::from_str(json).unwrap_or_else(|_| {
             let unescape = |part: &str| part.replace(r"\n", "\n").replace(r#"\""#, "\"");
@@ -64,12 +98,22 @@ impl Drafts {
         });
         // Every tab must arrive at the same IDs.
         let texts = (0..).map(DraftId).zip(std::iter::once(text).chain(earlier));
-        Self { all: texts.map(|(id, text)| Draft::of_unknown_kind(id, text)).collect() }
+        let migrate = |(id, text): (DraftId, String)| {
+            StoredDraft {
+                id,
+                wants_figure: Some(text != playground::TEMPLATE),
+                text,
+                is_packed: false,
+            }
+            .migrate()
+        };
+        Self { all: texts.map(migrate).collect() }
     }
 
-    /// Returns whether one of the drafts has this text. Until one is stored, the editor has the template.
+    /// Returns whether one of the drafts has this text, or it is the template with which the editor begins.
     pub fn contains(&self, text: &str) -> bool {
-        self.all.iter().any(|draft| draft.text == text) || (self.all.is_empty() && text == TEMPLATE)
+        let text = authored(text);
+        text == TEMPLATE || self.all.iter().any(|draft| authored(&draft.text) == text)
     }
 
     fn text_of(&self, id: DraftId) -> Option<&str> {
@@ -103,7 +147,7 @@ impl TabDrafts {
     /// that two tabs do not use the same ones.
     pub fn new(stored: Drafts, seed: u64) -> Self {
         let last_id = DraftId(seed);
-        let template = || Draft::of_unknown_kind(last_id, TEMPLATE.to_owned());
+        let template = || Draft::new(last_id, with_new_id(TEMPLATE, last_id));
         let open = stored.all.first().cloned().unwrap_or_else(template);
         let unsaved = Drafts::default();
         Self { open, is_linked: false, stored, unsaved, deleted: Vec::new(), last_id }
@@ -123,14 +167,46 @@ impl TabDrafts {
 
     /// Opens a text from the address. Anyone can send the author there, so it changes no list.
     pub fn open_linked(&mut self, text: &str) {
-        self.open = Draft::of_unknown_kind(self.new_id(), normalize(text));
+        self.open = Draft::new(self.new_id(), with_id(&normalize(text)));
         self.is_linked = true;
     }
 
-    /// Opens a text as a new draft, and keeps the one before.
-    pub fn create(&mut self, text: &str, wants_figure: bool) {
+    /// Opens a text as a new draft, and keeps the one before. The lesson keeps its identity.
+    pub fn create(&mut self, text: &str) {
         let id = self.new_id();
-        self.set_open(Draft { id, text: normalize(text), wants_figure });
+        self.set_open(Draft::new(id, with_id(&normalize(text))));
+    }
+
+    /// Adds lessons and playgrounds as earlier drafts, except those whose identities a draft already has.
+    pub fn add_missing(&mut self, texts: &[String]) {
+        let drafts = self.to_store().all;
+        let known: Vec<_> = drafts
+            .iter()
+            .filter(|draft| draft.is_work())
+            .map(|draft| identity::id(&draft.text))
+            .collect();
+        for text in texts.iter().filter(|text| !known.contains(&identity::id(text))) {
+            let id = self.new_id();
+            self.unsaved.put_first(Draft {
+                id,
+                text: with_id(&as_figure(&normalize(text), false)),
+                is_packed: true,
+            });
+        }
+        if !self.is_linked {
+            self.unsaved.put_first(self.open.clone());
+        }
+    }
+
+    /// Stores the open draft, also if it has come with the address or is a template, because it is published.
+    pub fn keep_open(&mut self) {
+        self.set_open(Draft { is_packed: true, ..self.open.clone() });
+    }
+
+    /// Makes the open draft another lesson, to which no result belongs yet.
+    pub fn renew_lesson_id(&mut self) {
+        let seed = self.new_id();
+        self.rewrite(with_new_id(&self.open.text, seed));
     }
 
     /// Opens an earlier draft, if it still exists.
@@ -154,7 +230,12 @@ impl TabDrafts {
 
     /// Chooses whether the open playground is shown as a figure.
     pub fn set_wants_figure(&mut self, wants_figure: bool) {
-        self.open.wants_figure = wants_figure;
+        self.rewrite(with_id(&as_figure(&self.open.text, wants_figure)));
+    }
+
+    /// Changes the open text on the editor's behalf, which does not make a linked text a draft.
+    fn rewrite(&mut self, text: String) {
+        self.open.text = text;
         if !self.is_linked {
             self.unsaved.put_first(self.open.clone());
         }
@@ -219,6 +300,13 @@ impl TabDrafts {
     }
 }
 
+/// Returns a text with an `id` that is made from a number which no other draft has.
+fn with_new_id(text: &str, seed: DraftId) -> String {
+    // The multiplier keeps the IDs of successive drafts from looking alike.
+    let number = seed.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16;
+    identity::with_value(text, "id", Some(&format!("{number:012x}")))
+}
+
 /// Returns the length of the part of a text that an edit has deleted or replaced.
 fn removed_bytes(old: &str, new: &str) -> usize {
     let same_start = old.bytes().zip(new.bytes()).take_while(|(a, b)| a == b).count();
@@ -234,6 +322,7 @@ fn normalize(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::lesson_editor::is_figure;
 
     /// Returns the list that version 2.1 stored for these texts.
     fn stored(latest: &str, earlier: &[&str]) -> Drafts {
@@ -254,9 +343,9 @@ mod tests {
     fn no_number_of_other_texts_pushes_a_draft_out() {
         let mut drafts = Drafts::default();
         let mut tab = TabDrafts::new(drafts.clone(), 100);
-        tab.create(TEMPLATE, false);
+        tab.create(TEMPLATE);
         for n in 0..100 {
-            tab.create(&format!("{n}\r\n"), false);
+            tab.create(&format!("{n}\r\n"));
             store(&mut tab, &mut drafts);
         }
         assert_eq!(drafts.all.len(), 100, "the template is no work");
@@ -280,32 +369,52 @@ mod tests {
     fn deleting_a_draft_keeps_another_with_the_same_text() {
         let mut drafts = stored("a", &[]);
         let mut tab = TabDrafts::new(drafts.clone(), 100);
-        tab.create("a", false);
+        tab.create("a");
         tab.delete(tab.earlier()[0].id);
         store(&mut tab, &mut drafts);
         assert_eq!(drafts.all, [tab.open().clone()]);
     }
 
     #[test]
-    fn each_draft_remembers_its_kind() {
-        let mut drafts = Drafts::default();
-        let mut tab = TabDrafts::new(drafts.clone(), 100);
-        tab.create("figure", true);
-        tab.create(playground::TEMPLATE, false);
-        tab.edit(&format!("{}Mine.", playground::TEMPLATE));
-        store(&mut tab, &mut drafts);
-        let mut reloaded = TabDrafts::new(drafts.clone(), 200);
-        assert!(!reloaded.open().wants_figure);
-        reloaded.restore(reloaded.earlier()[0].id);
-        assert!(reloaded.open().wants_figure);
-        reloaded.set_wants_figure(false);
-        store(&mut reloaded, &mut drafts);
-        assert!(!TabDrafts::new(drafts, 300).open().wants_figure);
+    fn a_downloaded_text_brings_its_kind_and_identity_to_another_browser() {
+        let mut tab = TabDrafts::new(Drafts::default(), 100);
+        tab.create(playground::TEMPLATE);
+        tab.set_wants_figure(false);
+        tab.renew_lesson_id();
+        let mut other = TabDrafts::new(Drafts::default(), 200);
+        other.create(&tab.open().text);
+        assert_eq!(other.open().text, tab.open().text);
+        assert!(!is_figure(&other.open().text));
+        other.set_wants_figure(true);
+        assert!(is_figure(&other.open().text));
+        assert_eq!(identity::id(&other.open().text), identity::id(&tab.open().text));
+        other.renew_lesson_id();
+        assert_ne!(identity::id(&other.open().text), identity::id(&tab.open().text));
+    }
+
+    #[test]
+    fn the_template_is_another_lesson_in_each_tab() {
+        let [one, other] = [100, 200].map(|seed| TabDrafts::new(Drafts::default(), seed));
+        assert_ne!(identity::id(&one.open().text), identity::id(&other.open().text));
+        assert!(!one.open().is_work());
+    }
+
+    #[test]
+    fn a_draft_of_version_2_2_keeps_its_kind_and_the_identity_of_its_title() {
+        let text = format!("{}Mine.", playground::TEMPLATE);
+        for wants_figure in [false, true] {
+            let draft = serde_json::json!({ "id": 0, "text": text, "wants_figure": wants_figure });
+            let drafts = Drafts::from_json(&serde_json::json!({ "all": [draft] }).to_string());
+            let migrated = &drafts.all[0].text;
+            assert_eq!((authored(migrated), is_figure(migrated)), (text.clone(), wants_figure));
+            assert_eq!(identity::value(migrated, "id"), (!wants_figure).then_some("my-playground"));
+            assert_eq!(Drafts::from_json(&serde_json::to_string(&drafts).unwrap()), drafts);
+        }
     }
 
     #[test]
     fn the_json_of_stored_drafts_stays_the_same() {
-        let json = r#"{"all":[{"id":0,"text":"a","wants_figure":true}]}"#;
+        let json = r#"{"all":[{"id":0,"text":"a"}]}"#;
         assert_eq!(serde_json::to_string(&stored("a", &[])).unwrap(), json);
         assert_eq!(Drafts::from_json(json), stored("a", &[]));
     }
@@ -353,7 +462,7 @@ mod tests {
         let [mut one, mut other] = [100, 200].map(|seed| TabDrafts::new(drafts.clone(), seed));
         one.edit("ab");
         one.edit("abc");
-        one.create("new", false);
+        one.create("new");
         assert!(one.has_unsaved_work());
         other.edit("ax");
         store(&mut other, &mut drafts);

@@ -4,10 +4,12 @@ mod drafts;
 pub mod guide;
 mod trial;
 
+use std::sync::Arc;
+
 use windtunnel_engine::world::Role;
 use windtunnel_lesson::third_party::{Finding, ReviewVerdict, Severity};
-use windtunnel_lesson::{Lesson, without_mark};
-use windtunnel_text::count;
+use windtunnel_lesson::{Lesson, identity, playground, without_mark};
+use windtunnel_text::{count, list};
 
 pub use drafts::{Draft, DraftId, Drafts, TabDrafts};
 pub use trial::{TrialState, trial_job};
@@ -24,6 +26,29 @@ pub fn title(text: &str) -> &str {
 pub(crate) fn front_matter_value<'a>(text: &'a str, key: &str) -> Option<&'a str> {
     let value = text.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(':'));
     value.map(str::trim).filter(|value| !value.is_empty()).map(windtunnel_lesson::unquoted)
+}
+
+/// Returns whether a text is a figure: it has the format of a playground, and its `kind` does not say so.
+pub fn is_figure(text: &str) -> bool {
+    playground::is_playground(text) && identity::value(text, "kind") != Some(playground::KIND)
+}
+
+/// Returns a text whose `kind` says whether it is a figure. A lesson stays as it is.
+fn as_figure(text: &str, is_figure: bool) -> String {
+    if !playground::is_playground(text) {
+        return text.to_owned();
+    }
+    let kind = if is_figure { playground::FIGURE_KIND } else { playground::KIND };
+    identity::with_value(text, "kind", Some(kind))
+}
+
+/// Returns a text with its present identity as its `id`, so that its title may change. A figure has no
+/// results, and needs none.
+fn with_id(text: &str) -> String {
+    if is_figure(text) || identity::value(text, "id").is_some() {
+        return text.to_owned();
+    }
+    identity::with_value(text, "id", Some(&identity::id(text)))
 }
 
 /// Returns the name of the file for a text, made from its title.
@@ -140,14 +165,17 @@ pub fn summary(verdict: &ReviewVerdict, trial: Option<&TrialState>, is_figure: b
         return trial.summary();
     }
     let errors = match verdict.errors().count() {
-        0 if verdict.lesson.as_deref().is_ok_and(has_exercise) => {
-            return "✓ No errors. Your code was not run: try it and your solution in the preview."
-                .to_owned();
+        0 => {
+            let lines = verdict.lesson.as_deref().map(tested_lines).unwrap_or_default();
+            return match &lines[..] {
+                [] => "✓ No errors. The lesson plays to its end.".to_owned(),
+                [line] => format!("No errors so far. The solution in line {line} has not run yet."),
+                _ => format!(
+                    "No errors so far. The solutions in lines {} have not run yet.",
+                    list(&lines)
+                ),
+            };
         }
-        0 if verdict.lesson.as_deref().is_ok_and(has_design_task) => {
-            return "✓ The text has no errors. Its tests are checked separately.".to_owned();
-        }
-        0 => return "✓ No errors. The lesson plays to its end.".to_owned(),
         1 => "1 error".to_owned(),
         count => format!("{count} errors"),
     };
@@ -160,6 +188,22 @@ pub fn summary(verdict: &ReviewVerdict, trial: Option<&TrialState>, is_figure: b
             format!("{errors}. The file cannot be played, so the preview is not up to date.")
         }
     }
+}
+
+/// Returns the numbers of the lines at which the tasks with tests begin.
+fn tested_lines(lesson: &Lesson) -> Vec<String> {
+    let tested = lesson.goals().filter(|(_, goal)| goal.is_tested());
+    tested.filter_map(|(task, _)| Some(lesson.item(task)?.line.to_string())).collect()
+}
+
+/// Returns the lesson of a review that has found no errors, if it has solutions that only a
+/// [`SolutionCheck`](windtunnel_lesson::solutions::SolutionCheck) runs.
+pub fn with_unchecked_solutions(verdict: &ReviewVerdict) -> Option<Arc<Lesson>> {
+    let lesson = verdict.lesson.as_ref().ok()?;
+    if verdict.errors().next().is_some() || tested_lines(lesson).is_empty() {
+        return None;
+    }
+    Some(Arc::clone(lesson))
 }
 
 /// Returns whether a lesson has a design task, whose tests the review does not play.
@@ -175,7 +219,8 @@ pub fn has_steady_traffic(lesson: &Lesson) -> bool {
         || apps.any(|app| app.role == Role::Publisher && app.behaviour.is_some())
 }
 
-fn has_exercise(lesson: &Lesson) -> bool {
+/// Returns whether a lesson has a `program` block.
+pub fn has_exercise(lesson: &Lesson) -> bool {
     lesson.steps.iter().flat_map(|step| &step.items).any(|item| item.part.exercise().is_some())
 }
 
@@ -212,6 +257,23 @@ mod tests {
     }
 
     #[test]
+    fn a_lesson_gets_its_tick_only_when_its_solutions_have_passed() {
+        let text = include_str!("../../../../content/lessons/repair-a-counter.md");
+        let verdict = Review::new(text, Audience::Learner).finish();
+        let line = tested_lines(&with_unchecked_solutions(&verdict).unwrap()).remove(0);
+        let unchecked = summary(&verdict, None, false);
+        assert!(!unchecked.contains('✓') && unchecked.contains(&line), "{unchecked}");
+        let failure = Finding { severity: Severity::Error, line: 1, what: String::new() };
+        for (trial, has_tick) in [
+            (TrialState::RunningSolutions, false),
+            (TrialState::RanSolutions(vec![failure]), false),
+            (TrialState::RanSolutions(Vec::new()), true),
+        ] {
+            assert_eq!(summary(&verdict, Some(&trial), false).contains('✓'), has_tick);
+        }
+    }
+
+    #[test]
     fn a_file_is_named_after_the_title() {
         assert_eq!(file_name(TEMPLATE), "my-first-lesson.md");
         assert_eq!(file_name("title: ../Why \"acks\"?"), "why-acks.md");
@@ -229,7 +291,7 @@ mod tests {
 
     #[test]
     fn a_lesson_is_found_in_its_published_block_and_when_it_is_indented() {
-        let text = windtunnel_lesson::playground::FIGURE_TEMPLATE;
+        let text = playground::FIGURE_TEMPLATE;
         let block =
             crate::own_figure::OwnFigure { text, height: 400, starts_by_itself: false }.block();
         let indented = |text: &str| text.lines().flat_map(|line| ["    ", line, "\r\n"]).collect();

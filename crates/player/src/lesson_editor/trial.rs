@@ -16,6 +16,10 @@ pub enum TrialState {
     Finished(Vec<Finding>),
     /// It has ended before all controls were used.
     Unfinished,
+    /// The solutions of a lesson are running against their tests.
+    RunningSolutions,
+    /// They have all run, with these errors.
+    RanSolutions(Vec<Finding>),
 }
 
 /// Returns the trial run of a text, if that is a playground whose review has found no errors.
@@ -40,11 +44,11 @@ pub fn trial_job(verdict: &ReviewVerdict, text: &str) -> Option<Job<TrialState>>
 }
 
 impl TrialState {
-    /// Returns its advice so far.
+    /// Returns its findings so far.
     pub fn findings(&self) -> &[Finding] {
         match self {
-            Self::Finished(findings) => findings,
-            Self::Running | Self::Unfinished => &[],
+            Self::Finished(findings) | Self::RanSolutions(findings) => findings,
+            Self::Running | Self::Unfinished | Self::RunningSolutions => &[],
         }
     }
 
@@ -57,6 +61,13 @@ impl TrialState {
             Self::Finished(findings) => {
                 let mistakes = count(findings.len() as u64, "likely mistake");
                 format!("The file can be played, but a trial run found {mistakes}.")
+            }
+            Self::RunningSolutions => "Running your solutions against their tests…".to_owned(),
+            Self::RanSolutions(errors) if errors.is_empty() => {
+                "✓ No errors. The lesson plays to its end, and your solutions pass their tests.".to_owned()
+            }
+            Self::RanSolutions(errors) => {
+                format!("The lesson can be played, but its tests found {}.", count(errors.len() as u64, "error"))
             }
             Self::Unfinished => {
                 "The file can be played, but is too busy for a trial run. Try each control in the preview."

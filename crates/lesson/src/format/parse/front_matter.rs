@@ -7,7 +7,7 @@ use crate::format::draw::DrawOptions;
 use crate::format::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
 use crate::format::looks::Looks;
 use crate::format::model::Lesson;
-use crate::format::playground;
+use crate::format::{identity, playground};
 use windtunnel_console::parse_bytes;
 use windtunnel_engine::kernel::{LinkSpec, Span};
 use windtunnel_engine::nats::time::parse_duration;
@@ -30,7 +30,7 @@ const MAX_APP_LATENCY: Span = Span::millis(900);
 
 const KEYS: &[&str] = &[
     "title", "summary", "takeaway", "docs", "lessons", "minutes", "draw", "look", "seed",
-    "topology", "links", "latency", "apps", "setup", "lang",
+    "topology", "links", "latency", "apps", "setup", "lang", "id", "kind",
 ];
 
 /// Parses the lines between the two `---`. The lesson has no steps yet.
@@ -45,6 +45,15 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     if let Some(entry) = find("look") {
         draw.looks = Arc::new(parse_looks(entry)?);
     }
+    if let Some(entry) = find("id") {
+        check_id(entry)?;
+    }
+    if let Some(entry) = find("kind") {
+        let kind = entry.text()?;
+        if ![playground::KIND, playground::FIGURE_KIND].contains(&kind.as_str()) {
+            bail!(entry.line, "kind must be playground or figure, not {kind:?}");
+        }
+    }
     let topology = parse_topology(&entries, is_playground)?;
     let mut setup = Vec::new();
     for (line_number, line) in find("setup").map_or(&[][..], |entry| &entry.below) {
@@ -56,6 +65,8 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
     }
     Ok(Lesson {
         file: file.into(),
+        has_id: find("id").is_some(),
+        text_digest: 0,
         outline: 0,
         format_6_outline: 0,
         is_third_party: false,
@@ -76,6 +87,20 @@ pub(super) fn read(file: &str, lines: &[Line<'_>], is_playground: bool) -> Parse
         steps: Vec::new(),
         what_ifs: Vec::new(),
     })
+}
+
+fn check_id(entry: &Setting<'_>) -> ParseResult<()> {
+    let id = entry.text()?;
+    let slug = identity::slug(&id);
+    if id != slug {
+        bail!(
+            entry.line,
+            "an id has up to {} lower-case letters and digits, with single hyphens between them: write \
+             id: {slug}",
+            identity::MAX_ID_CHARS
+        );
+    }
+    Ok(())
 }
 
 /// Parses `app shop: shop` or `subject orders.>: mug blue`, a line for each look.

@@ -234,6 +234,16 @@ impl Playthrough {
         self.lesson.predictions().map(saved).collect()
     }
 
+    /// Restores the reader's choices for the questions that are over, given one for each of the lesson's.
+    pub fn restore_choices(&mut self, choices: &[Option<usize>]) {
+        let place = self.place();
+        for ((at, ask), choice) in self.lesson.predictions().zip(choices) {
+            if at < place && choice.is_some_and(|choice| choice < ask.choices.len()) {
+                self.chosen.insert(at, *choice);
+            }
+        }
+    }
+
     /// Chooses a prediction, or declines to. False if there is no such question or choice, or it is already
     /// answered.
     pub fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {

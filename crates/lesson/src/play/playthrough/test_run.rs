@@ -98,9 +98,12 @@ impl TestRun {
     /// Prepares the test of the exercise in the reader's step, in the world at the end of that step. The
     /// caller starts the program.
     pub fn for_program(lesson: &Playthrough, world: &World) -> Option<Self> {
-        let exercise = lesson.exercise()?;
-        let run = Self::new(lesson, &exercise.test, world);
-        Some(Self { program: Some(exercise.app.clone()), ..run })
+        Some(Self::for_exercise(lesson, lesson.exercise()?, world))
+    }
+
+    /// Prepares the test of an exercise, in a lesson that has come to it.
+    pub(crate) fn for_exercise(lesson: &Playthrough, exercise: &Exercise, world: &World) -> Self {
+        Self { program: Some(exercise.app.clone()), ..Self::new(lesson, &exercise.test, world) }
     }
 
     /// Prepares a test of the design in a world. What the learner has tried there before does not count.

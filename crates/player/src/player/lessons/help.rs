@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use windtunnel_lesson::place::{Help, SavedHelp};
+use windtunnel_lesson::place::{Help, LearnerRecord, SavedHelp};
 use windtunnel_lesson::{ItemId, Playthrough};
 
 use super::LessonRunner;
@@ -13,6 +13,7 @@ impl LessonRunner {
     pub(crate) fn note_help(&mut self) {
         if let Some(active) = self.active.as_mut().filter(|active| active.play.goal().is_some()) {
             self.helped.insert(active.play.place(), Help::Solution);
+            self.first_tries.note(active.play.place(), false);
             active.version += 1;
         }
     }
@@ -29,6 +30,7 @@ impl LessonRunner {
 
     /// Notes that the commands of a task are the learner's own.
     pub(super) fn note_own_design(&mut self, task: ItemId) {
+        self.first_tries.note(task, !self.helped.contains_key(&task));
         if self.helped.get(&task) == Some(&Help::Skipped) {
             self.helped.insert(task, Help::SkippedAtFirst);
         }
@@ -49,13 +51,22 @@ impl LessonRunner {
             .collect()
     }
 
-    /// Restores the help of an earlier visit.
-    pub(crate) fn restore_help(&mut self, saved: &[SavedHelp]) {
+    /// Restores the help and the first tries of an earlier visit, and the choices for the questions that are
+    /// over.
+    pub(crate) fn restore_record(&mut self, record: &LearnerRecord, choices: &[Option<usize>]) {
         let Some(active) = &mut self.active else { return };
+        active.play.restore_choices(choices);
+        if let Some(saved) = &record.first_tries {
+            self.first_tries.restore(saved, active.play.lesson());
+        }
         for task in tested_tasks(&active.play) {
-            if let Some(saved) = saved.iter().find(|saved| saved.step == task.step) {
+            if let Some(saved) = record.help.iter().find(|saved| saved.step == task.step) {
                 self.solved.remove(&task);
                 self.helped.insert(task, saved.help);
+            } else if self.first_tries.get(task) == Some(true) {
+                // Without the learner's run, the lesson's own solution has led here.
+                self.solved.insert(task);
+                self.helped.remove(&task);
             }
         }
         active.version += 1;

@@ -7,6 +7,7 @@
 mod design;
 mod difference;
 mod exercise;
+mod first_tries;
 mod help;
 pub(super) mod place;
 mod reference_run;
@@ -34,6 +35,7 @@ use place::place_after;
 use reference_run::{ReferenceRun, Trial};
 
 pub(super) use design::TestedDesign;
+pub(crate) use first_tries::FirstTries;
 pub(super) use reference_run::{Divergence, PrepareUntil};
 
 /// A lesson that is being played. Undo keeps a copy of it.
@@ -82,6 +84,7 @@ pub(crate) struct LessonRunner {
     solved: BTreeSet<ItemId>,
     /// The tasks with which the learner has had help.
     helped: BTreeMap<ItemId, Help>,
+    first_tries: FirstTries,
 }
 
 /// Reading.
@@ -269,6 +272,10 @@ impl LessonRunner {
                 view.test = percent.map_or(TestState::None, TestState::Running);
             }
         }
+        let lesson = active.play.lesson();
+        if view.next == NextStep::End && !lesson.is_talk() {
+            view.score = Some(self.first_tries.score(lesson));
+        }
         Some(Arc::new(LessonView {
             changed_world: active.changed_world.clone(),
             has_tried: active.log_len_at_attempt == Some(active.play.log().len()),
@@ -282,10 +289,9 @@ impl LessonRunner {
         self.test_here(timeline).is_some() || self.watched_test(timeline).is_some()
     }
 
-    /// Returns each task that the learner has done or has had help with, and whether they did it alone.
-    pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
-        let tasks: BTreeSet<&ItemId> = self.solved.iter().chain(self.helped.keys()).collect();
-        tasks.into_iter().map(|task| (*task, self.solved.contains(task)))
+    /// Returns the outcomes that make the score.
+    pub(super) const fn first_tries(&self) -> &FirstTries {
+        &self.first_tries
     }
 
     /// Returns a copy of the lesson's state for [`Self::restore`].
@@ -308,14 +314,22 @@ impl LessonRunner {
 
     /// Answers a question, or declines to. Returns false if it is not open.
     pub(super) fn choose(&mut self, item: usize, choice: Option<usize>) -> bool {
-        self.active.as_mut().is_some_and(|active| active.play.choose(item, choice))
+        let is_open = self.active.as_mut().is_some_and(|active| active.play.choose(item, choice));
+        if is_open {
+            self.first_tries.await_verdict(ItemId { step: self.step(), item });
+        }
+        is_open
     }
 
     /// Notes that the learner has passed the tests of the open task, if there is one.
     pub(crate) fn note_passed_tests(&mut self) {
         let open = self.playthrough().filter(|play| play.goal().is_some());
-        let task = open.map(Playthrough::place);
-        self.solved.extend(task.filter(|task| !self.helped.contains_key(task)));
+        let Some(task) = open.map(Playthrough::place) else { return };
+        let is_unaided = !self.helped.contains_key(&task);
+        if is_unaided {
+            self.solved.insert(task);
+        }
+        self.first_tries.note(task, is_unaided);
     }
 
     /// Makes the next polls do the open task for the learner. Returns false if none is open.
@@ -383,6 +397,7 @@ impl LessonRunner {
     pub(super) fn replay_look(&mut self, world: &World) {
         if let Some(active) = &mut self.active {
             self.solved.insert(active.play.place());
+            self.first_tries.note(active.play.place(), true);
             active.play.pass_by_looking(world);
         }
     }
@@ -406,7 +421,20 @@ impl LessonRunner {
         }
         let place = active.play.place();
         let is_learners_turn = active.play.goal().is_some() && !active.play.is_solving_goal();
+        let is_solving = active.play.is_solving_goal();
+        let log_len = active.play.log().len();
         let polled = active.play.poll(timeline.world());
+        if active.play.log().len() > log_len {
+            self.first_tries.note_verdicts(&active.play);
+            // A task whose conditions already hold is passed without ever being open.
+            for (task, _) in active.play.lesson().goals() {
+                if (place..active.play.place()).contains(&task) {
+                    let was_helped =
+                        (is_solving && task == place) || self.helped.contains_key(&task);
+                    self.first_tries.note(task, !was_helped);
+                }
+            }
+        }
         if is_learners_turn && active.play.place() != place && !self.helped.contains_key(&place) {
             self.solved.insert(place);
         }

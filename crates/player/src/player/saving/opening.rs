@@ -10,7 +10,7 @@ use std::sync::Arc;
 use windtunnel_engine::client::CallOutcome;
 use windtunnel_engine::kernel::{Job, Meter, RecordedMoment, Work, block_on};
 use windtunnel_engine::world::{Role, World};
-use windtunnel_lesson::place::Place;
+use windtunnel_lesson::place::{LearnerRecord, Place};
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, LessonEvent, Playthrough};
 use windtunnel_model::Busy;
@@ -217,7 +217,7 @@ impl Opener<'_> {
                 };
                 opener.replay_in(world, &run).await
             }
-            LessonStart::Step(_) | LessonStart::Saved(_) => {
+            LessonStart::Step(_) | LessonStart::Place(_) | LessonStart::Saved(_) => {
                 opener.player(playground.build_world(self.meter).await?)
             }
         };
@@ -339,13 +339,19 @@ impl Opener<'_> {
             LessonStart::Saved(run) => {
                 LessonStart::Saved(run.starting_in(&world, self.meter).await.into_owned())
             }
-            LessonStart::Link(_) | LessonStart::Step(_) => start,
+            LessonStart::Link(_) | LessonStart::Step(_) | LessonStart::Place(_) => start,
         };
         let mut player = match start {
             LessonStart::Step(step) => self.open_at_step(new_player(), step).await,
+            LessonStart::Place(place) => {
+                let event = last_event(&lesson, &place);
+                let mut player = self.open_after_event(new_player(), place.furthest, event).await;
+                self.restore_record(&mut player, &place, &find_choices(&lesson, &place)).await;
+                player
+            }
             LessonStart::Link(run) => match &run.place {
                 Some(place) if run.start.as_deref() == Some(world.topology()) => {
-                    self.open_lesson_link(new_player, &run, place).await
+                    self.open_lesson_link(new_player, &lesson, &run, place).await
                 }
                 _ => {
                     let mut player = self.open_link(&run).await?;
@@ -390,10 +396,18 @@ impl Opener<'_> {
     async fn open_lesson_link(
         self,
         new_player: impl Fn() -> Box<Player>,
+        lesson: &Lesson,
         link: &SavedRun,
         place: &Place,
     ) -> Box<Player> {
-        let (mut player, found) = match self.replay_lesson(&new_player, link, place, &[]).await {
+        let mut place = place.clone();
+        // Before the last step, the recipient is to answer for themselves.
+        if place.furthest < lesson.steps.len().saturating_sub(1) {
+            place.record = LearnerRecord::default();
+        }
+        let answers = find_choices(lesson, &place);
+        let replayed = self.replay_lesson(&new_player, link, &place, &answers).await;
+        let (mut player, found) = match replayed {
             Some(replayed) => replayed,
             None => {
                 let mut player = new_player();
@@ -403,6 +417,10 @@ impl Opener<'_> {
             }
         };
         self.resume(&mut player, link, found.end).await;
+        // What the replay has answered and solved is not the recipient's work.
+        let tries = place.record.first_tries.get_or_insert_default();
+        tries.is_from_link = !tries.answers.is_empty() || !tries.tasks.is_empty();
+        player.playback.lesson.restore_record(&place.record, &answers);
         player
     }
 
@@ -436,26 +454,32 @@ impl Opener<'_> {
                 notice = Some(ACTIONS_LOST_NOTICE);
             }
         }
+        self.restore_record(&mut player, place, &answers).await;
+        let notice = notice.or(has_changed.then_some(VERSION_NOTICE));
+        player.notice = notice.map(|text| Notice::Text(text.to_owned()));
+        player
+    }
+
+    /// Gives a lesson that has come to the furthest step of a place the learner's record and their step.
+    async fn restore_record(self, player: &mut Player, place: &Place, answers: &[Option<usize>]) {
+        player.playback.lesson.restore_record(&place.record, answers);
         if place.record.has_passed {
             player.return_to_lesson();
+            player.playback.lesson.note_passed_tests();
             player.runner.then_own("pass the exercise", |_, playback| playback.pass_exercise());
-            self.settle(&mut player).await;
+            self.settle(player).await;
         }
         if player.playback.is_in_lesson() && place.step != place.furthest {
             let is_ahead = place.step > place.furthest;
             let command =
                 if is_ahead { LessonCommand::Next } else { LessonCommand::GoTo(place.step) };
             player.dispatch_lesson(command);
-            self.settle(&mut player).await;
+            self.settle(player).await;
         }
-        player.playback.lesson.restore_help(&place.record.help);
         if place.record.has_tested_design {
             player.test_design(|_| {});
-            self.settle(&mut player).await;
+            self.settle(player).await;
         }
-        let notice = notice.or(has_changed.then_some(VERSION_NOTICE));
-        player.notice = notice.map(|text| Notice::Text(text.to_owned()));
-        player
     }
 
     /// Shows the end of a link, which is at the position `end`, in a lesson that was replayed. Returns

@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{BranchId, LoggedInput, RecordedMoment};
 use windtunnel_engine::world::{Input, Topology, World};
-use windtunnel_lesson::ItemId;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::place::{LearnerRecord, Place};
 use windtunnel_lesson::saved_run::SavedRun;
+use windtunnel_lesson::{Playthrough, WaitReason};
 use windtunnel_model::Following;
 
+use crate::player::lessons::FirstTries;
 use crate::player::lessons::place::place_after;
 use crate::player::playback::Playback;
 use crate::player::runner::Runner;
@@ -58,9 +59,9 @@ impl Playback {
         names
     }
 
-    /// Returns each task that the learner has done or has had help with, and whether they did it alone.
-    pub(crate) fn task_outcomes(&self) -> impl Iterator<Item = (ItemId, bool)> {
-        self.lesson.task_outcomes()
+    /// Returns the outcomes that the learner has earned in the lesson.
+    pub(crate) fn own_first_tries(&self) -> FirstTries {
+        self.lesson.first_tries().own()
     }
 
     /// Returns the topology of the world in which the session began.
@@ -77,8 +78,14 @@ impl Playback {
             return run.without_program_run_if_over(Limits::LINK);
         }
         let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
-        let place =
+        let mut place =
             if is_built_in { self.lesson.place(timeline) } else { self.linked_playground() };
+        // Before the end, the recipient is to answer for themselves.
+        if let (Some(place), Some(play)) = (&mut place, self.playthrough())
+            && play.waiting() == Some(WaitReason::End)
+        {
+            place.record = self.learner_record(play);
+        }
         self.run_to(self.world()).at_place(place).without_program_run_if_over(Limits::LINK)
     }
 
@@ -150,6 +157,16 @@ impl Playback {
         }
     }
 
+    /// Returns the learner's choices, help and first tries.
+    fn learner_record(&self, play: &Playthrough) -> LearnerRecord {
+        LearnerRecord {
+            choices: play.saved_choices(),
+            help: self.lesson.saved_help(),
+            first_tries: Some(self.lesson.first_tries().save(play.lesson())),
+            ..LearnerRecord::default()
+        }
+    }
+
     /// Returns the run of a lesson; none if no lesson is played.
     fn save_lesson(&self, runner: &Runner) -> Option<SavedRun> {
         let Self { timeline, lesson, .. } = self;
@@ -177,10 +194,9 @@ impl Playback {
                 known.into_iter().chain([here]).flatten().find(|it| it.position() == end.position);
         }
         place.record = LearnerRecord {
-            choices: current.saved_choices(),
             has_passed: lesson.has_passed_test(),
             has_tested_design: place.left.is_none() && lesson.has_current_results(timeline),
-            help: lesson.saved_help(),
+            ..self.learner_record(current)
         };
         let inputs = &timeline.history().branches().get(branch.0)?.inputs;
         let mut run = SavedRun::up_to(self.start_topology(), inputs, end);

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use windtunnel_engine::world::{Topology, TopologyError, World};
 use windtunnel_lesson::Lesson;
+use windtunnel_lesson::place::Place;
 use windtunnel_lesson::saved_run::{FormatError, SavedRun};
 
 use crate::player::Player;
@@ -36,6 +37,8 @@ impl SessionSource {
 pub enum LessonStart {
     /// The beginning of the step with this index, in the lesson's own world.
     Step(usize),
+    /// The learner's place and record without their run, in the lesson's own world.
+    Place(Box<Place>),
     /// The place of a share link. If the lesson has changed since, the run is put beside it.
     Link(SavedRun),
     /// The place where the learner left it. A world that cannot be reproduced is replaced by the lesson's

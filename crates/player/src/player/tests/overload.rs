@@ -9,7 +9,7 @@ use windtunnel_lesson::TEMPLATE;
 use windtunnel_lesson::third_party::{Audience, Review};
 
 use super::*;
-use crate::host::{HostReport, Reporter};
+use crate::host::{HostReport, Reporter, restore};
 use crate::player::dispatch::slices::MAX_TICK_MS;
 use crate::sample_lesson::small_lesson;
 use crate::what_if::{OnStage, WhatIf};
@@ -257,10 +257,10 @@ fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
     let mut page = Page::with_one_order();
     page.type_text(BURST);
     page.rest();
-    let HostReport::State { state } = Reporter::default().state(&page.player) else {
+    let HostReport::State { state, .. } = Reporter::state(&page.player) else {
         panic!("it has a state");
     };
-    let (source, _) = Reporter::restore(&page.player, &state).unwrap();
+    let source = restore(&page.player, &state).unwrap();
     let stopped = open_within_budget(source.clone(), 10).unwrap().player;
     assert!(
         !stopped.playback.inputs().is_empty()

@@ -8,7 +8,7 @@ use windtunnel_query::apps::last_call::CallAnswer;
 
 use super::legibility::illegible;
 use super::*;
-use crate::host::{HostReport, Reporter};
+use crate::host::{HostReport, Reporter, restore};
 
 fn controls(player: &mut Player) -> Arc<ControlsView> {
     player.view_model().controls.unwrap()
@@ -171,8 +171,8 @@ fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it(
     player.watch();
     reports.extend(reporter.poll(&player));
     assert_eq!(reports.iter().filter(|report| is_completed(report)).count(), 1);
-    let Some(HostReport::State { state }) = reports.last() else { panic!("{reports:?}") };
-    let (source, _) = Reporter::restore(&open_playground("key-value"), state).unwrap();
+    let Some(HostReport::State { state, .. }) = reports.last() else { panic!("{reports:?}") };
+    let source = restore(&open_playground("key-value"), state).unwrap();
     assert_eq!(Player::open(source).unwrap().world().digest(), player.world().digest());
 }
 
