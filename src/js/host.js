@@ -271,6 +271,8 @@
   let onVisible;
   new IntersectionObserver((entries) => {
     if (entries.at(-1)?.isIntersecting) {
+      // The still shows the beginning, and would hide that there is work from an earlier visit.
+      if (kept && engine === "still") load();
       onVisible?.();
       offScreen = undefined;
     } else {

@@ -89,12 +89,8 @@ test("homework outlives a change of its prose, and the learner hears if more has
       <wind-tunnel src="homework.md"></wind-tunnel>`),
   };
   await page.goto((await serve({ pages })).origin);
-  const begin = async () => {
-    const frame = await frameOf(page);
-    await start(frame);
-    return frame;
-  };
-  const frame = await begin();
+  const frame = await frameOf(page);
+  await start(frame);
   await slide(frame, "Replicas", "ArrowRight", 2);
   await slide(frame, "Max messages", "ArrowRight", 1);
 
@@ -103,12 +99,14 @@ test("homework outlives a change of its prose, and the learner hears if more has
     "A new paragraph.\n\n```controls",
   );
   await page.reload();
-  const reworded = await begin();
+  const reworded = await frameOf(page);
   await expect(reworded.getByRole("slider", { name: "Replicas" })).toHaveAttribute("aria-valuetext", "3");
   await button(reworded, "Run the tests").click();
   await expect(result(reworded)).toContainText("2 of 2 tests pass");
 
   pages["/homework.md"] = HOMEWORK.replace("messages >= 4", "messages >= 3");
   await page.reload();
-  await expect((await begin()).getByTestId("notice")).toContainText("Your saved work cannot be restored");
+  await expect((await frameOf(page)).getByTestId("notice")).toContainText(
+    "Your saved work cannot be restored",
+  );
 });

@@ -201,7 +201,7 @@ test("an embed keeps to itself, and survives navigation", async ({ page, site, o
     const main = document.querySelector("main");
     main.replaceWith(main.cloneNode(true));
   });
-  await start(page, "a");
+  await page.locator("#a").scrollIntoViewIfNeeded();
   expect((await hear(page, { type: "step", from: "a" }, "fired")).step).toBe(5);
   expect((await hear(page, { type: "completed", from: "a" }, "fired")).score).toEqual(score);
   expect(await page.locator("#a").evaluate((embed) => embed.getState())).toMatch(/^7\.[\w-]{20,4094}$/);
@@ -389,7 +389,8 @@ test("an author's own file outlives a failed download with its messages, and a r
   const { score } = await hear(page, { type: "completed" }, "fired");
   expect(score).toEqual({ correct: 1, of: 1 });
   await page.reload();
-  await start(page, "mine");
+  // An embed with saved work needs no press.
+  await started(await frameIn(page, "#mine iframe"));
   expect((await hear(page, { type: "completed" }, "fired")).score).toEqual(score);
 });
 

@@ -104,7 +104,6 @@ test("lessons come and go with instant navigation, and follow the dark mode", { 
   await page.goBack();
   await arrive("Orders");
   frame = await frameOf(page);
-  await start(frame);
   await atStep(frame, "A server dies");
   await learn(frame, { choice: 2 });
   await page.waitForFunction(() => scores.length > 0);
