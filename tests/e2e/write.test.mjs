@@ -65,7 +65,7 @@ test("a draft is checked by line, previewed, and never lost", { tag: "@main" }, 
     clipboardData.setData("text/plain", text);
     field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
   }, TEMPLATE);
-  await expect(editor(page)).toHaveValue(TEMPLATE.replace("\n---\n", "\nid: my-first-lesson\n---\n"));
+  await expect(editor(page)).toHaveValue(TEMPLATE.replace("summary:", "id: my-first-lesson\nsummary:"));
   await page.getByLabel("Earlier drafts").selectOption({ index: 1 });
   await button(page, "Restore").click();
   await expect(editor(page)).toHaveValue(wrong);

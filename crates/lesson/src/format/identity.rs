@@ -36,8 +36,8 @@ pub fn value<'a>(text: &'a str, key: &str) -> Option<&'a str> {
     if value.is_empty() { None } else { Some(unquoted(value)) }
 }
 
-/// Returns a text in whose front matter a key has this value, or is absent for `None`. A new key comes last.
-/// A text without a closed front matter stays as it is.
+/// Returns a text in whose front matter a key has this value, or is absent for `None`. A text without a
+/// closed front matter stays as it is.
 pub fn with_value(text: &str, key: &str, value: Option<&str>) -> String {
     let mut lines: Vec<&str> = text.split_inclusive('\n').collect();
     let Some(start) = lines.iter().position(|line| !without_mark(line).trim().is_empty()) else {
@@ -48,8 +48,11 @@ pub fn with_value(text: &str, key: &str, value: Option<&str>) -> String {
         return text.to_owned();
     };
     let new_line = value.map(|value| format!("{key}: {value}\n"));
-    let old_line = (start..end).find(|&n| value_in(lines[n], key).is_some());
-    lines.splice(old_line.map_or(end..end, |n| n..n + 1), new_line.as_deref());
+    let line_of = |key| (start..end).find(|&n| value_in(lines[n], key).is_some());
+    // At the end, a new key would come between `setup` and the lines that an author adds to it.
+    let free = line_of("title").unwrap_or(start) + 1;
+    let replaced = line_of(key).map_or(free..free, |n| n..n + 1);
+    lines.splice(replaced, new_line.as_deref());
     lines.concat()
 }
 
@@ -84,7 +87,7 @@ mod tests {
     fn only_the_front_matter_is_read_and_written() {
         let text = "\u{feff}\n---\ntitle: A\napps:\n  id: us-east\n---\nid: prose\n";
         assert_eq!(id(text), "a");
-        assert_eq!(with_value(text, "id", Some("b")), text.replace("east\n", "east\nid: b\n"));
+        assert_eq!(with_value(text, "id", Some("b")), text.replace("A\n", "A\nid: b\n"));
         for text in ["", "id: a\n---\n---\n", "---\nid: a\n"] {
             assert_eq!(with_value(text, "id", Some("b")), text);
         }
