@@ -243,7 +243,7 @@ pub(super) fn Ending(lesson: CurrentLesson) -> impl IntoView {
                 <div class="sheet ending">
                     <p class="your-turn">{phrase(heading)}</p>
                     <p lang=player.lesson_lang()>{phrase(takeaway)}</p>
-                    {move || score.get().map(|text| view! { <p data-testid="score">{phrase(text)}</p> })}
+                    {move || score.get().map(|text| view! { <p class="ending__score" data-testid="score">{phrase(text)}</p> })}
                     <Show when=is_uncounted>
                         <p class="quiet">
                             "The link or file that you opened had already finished this lesson, so it does not \
