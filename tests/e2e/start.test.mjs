@@ -1,6 +1,5 @@
 // The start page for a first visitor: its live mirror, and its links to everything else.
 
-import { authored } from "./support/course.mjs";
 import { AS_SHOWN, expect, test } from "./support/fixtures.mjs";
 import { button, rest, visit } from "./support/page.mjs";
 import { editor } from "./support/program.mjs";
@@ -87,9 +86,7 @@ async function opensLesson(page, title) {
 
 async function opensDraft(page, title, text) {
   await opens(page, title);
-  await expect
-    .poll(() => authored(page.getByRole("textbox", { name: "Your lesson, in Markdown" })))
-    .toBe(text);
+  await expect(page.getByRole("textbox", { name: "Your lesson, in Markdown" })).toHaveValue(text);
 }
 
 test("each kind of link on the start page gives what its label promises", { tag: "@main" }, async ({
