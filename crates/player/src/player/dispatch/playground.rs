@@ -49,12 +49,13 @@ impl Player {
 
     /// Uses the control with this index. If a value is wrong, nothing changes, and the control says why.
     ///
-    /// In a figure, a busy button does nothing, and a busy slider or field applies its value later.
+    /// In a figure, a busy button does nothing, and a busy slider or field applies its value later. In the
+    /// past, a button waits too: the reader has chosen that moment for it.
     pub(super) fn use_control(&mut self, index: usize, values: &Values) {
         let Some(controls) = self.playback.controls().cloned() else { return };
         let Playback { presses, timeline, .. } = &mut self.playback;
         if self.view.hints.is_figure && presses.is_busy(&controls, index, timeline) {
-            if controls.all.get(index).is_some_and(Control::sets_value) {
+            if timeline.is_in_past() || controls.all.get(index).is_some_and(Control::sets_value) {
                 if !timeline.at_head() {
                     self.playback.prepare_for_input();
                 }
@@ -85,7 +86,7 @@ impl Player {
         }
     }
 
-    /// Applies the values of the sliders and fields that were busy, and no longer are.
+    /// Uses the controls that were busy, and no longer are.
     pub(super) fn use_postponed_controls(&mut self) {
         while self.playback.presses.has_postponed()
             && !self.runner.is_working()

@@ -35,7 +35,7 @@ pub(crate) struct Presses {
     last_at: Option<Time>,
     /// The start of the latest press, while that is running.
     latest: Option<PressStart>,
-    /// The latest values of the sliders and fields that were used while they were busy, by their indices.
+    /// The latest values of the controls that were used while they were busy, by their indices.
     postponed: BTreeMap<usize, Values>,
 }
 
@@ -110,7 +110,7 @@ impl Presses {
         });
     }
 
-    /// Keeps the values of a busy slider or field, in place of any that it had before.
+    /// Keeps the values of a busy control, in place of any that it had before.
     pub(crate) fn postpone(&mut self, index: usize, values: Values) {
         self.postponed.insert(index, values);
     }
@@ -126,7 +126,7 @@ impl Presses {
         self.postponed.remove_entry(&index)
     }
 
-    /// Returns whether a slider or field has yet to apply its value.
+    /// Returns whether a control has yet to be used.
     pub(crate) fn has_postponed(&self) -> bool {
         !self.postponed.is_empty()
     }

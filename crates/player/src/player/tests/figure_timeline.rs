@@ -124,7 +124,7 @@ fn a_press_of_several_commands_is_completed_from_any_moment() {
         press(&mut player, "Delete a chunk", &[]);
         pictures(&mut player, 8);
         let past = after(&mut player, PlayerCommand::SeekFraction(0.3));
-        assert!(!past.controls.unwrap().busy.is_empty(), "its controls were busy then");
+        assert!(past.controls.unwrap().is_running, "the press was under way then");
         then(&mut player);
         pictures(&mut player, 8);
         let shop = player.world().client(player.world().process("shop").unwrap()).unwrap();
@@ -133,6 +133,19 @@ fn a_press_of_several_commands_is_completed_from_any_moment() {
     let played_on = finish(&|player| player.dispatch(PlayerCommand::Play));
     let forked = finish(&|player| player.enter("fault slow-disk n1 1ms"));
     assert_eq!(played_on, forked);
+}
+
+#[test]
+fn a_press_in_the_middle_of_an_earlier_one_follows_that_one() {
+    let mut player = figure("key-value-history");
+    press(&mut player, "Raise the mug price", &[]);
+    pictures(&mut player, 4);
+    let past = after(&mut player, PlayerCommand::SeekFraction(0.3)).controls.unwrap();
+    assert!(past.is_running && past.busy.is_empty());
+    press(&mut player, "Raise the teapot price", &[]);
+    pictures(&mut player, 8);
+    let store = store_of(player.world(), US, "KV_prices");
+    assert_eq!([4, 5].map(|seq| store.get(seq).unwrap().payload.clone()), ["13", "31"]);
 }
 
 #[test]

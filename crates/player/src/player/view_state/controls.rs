@@ -79,7 +79,8 @@ impl ViewState {
         let refusal = presses.refusal().filter(|refusal| !is_in_last_call(refusal)).cloned();
         let is_running = !presses.running_at_cursor(timeline).is_empty() || presses.has_postponed();
         let mut busy = BTreeSet::new();
-        if self.hints.is_figure && is_running {
+        // In the past, a control can be used at any moment, and waits for its turn.
+        if self.hints.is_figure && is_running && !timeline.is_in_past() {
             let shown = view.shown().map(|(index, _)| index);
             busy.extend(shown.filter(|index| presses.is_busy(controls, *index, timeline)));
         }
