@@ -40,9 +40,9 @@ struct Block {
     /// The states in `view`. They change far less often, so a frame does not wake every control.
     states: Memo<Vec<ControlState>>,
     busy: Memo<BTreeSet<usize>>,
-    /// The values of the sliders that decide what is shown. The player keeps them, since the stage follows.
+    /// The values of the sliders that are not bound to a value in the world. The player keeps and saves them.
     choices: Memo<Values>,
-    /// The values of the other fields and sliders that are not bound to a value in the world.
+    /// The values of the fields that are not bound to one either.
     values: RwSignal<Values>,
     /// An error of the page itself, or none if the player's is shown.
     own_error: RwSignal<Option<OwnError>>,

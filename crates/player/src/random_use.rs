@@ -28,7 +28,9 @@ impl RandomUse {
         let &(index, _) = pick(rng, &usable)?;
         let mut values = Values::new();
         for &(other, control) in &usable {
-            let is_argument = control.query.is_none() && !view.choices.contains_key(&control.name);
+            let mut required = view.controls.all.iter().flat_map(Control::required_choices);
+            let is_argument =
+                control.query.is_none() && !required.any(|it| it.name == control.name);
             if let Some(steps) = control.kind.steps()
                 && (other == index || is_argument)
                 && let Some(step) = pick(rng, steps.all())

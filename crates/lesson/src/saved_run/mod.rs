@@ -17,6 +17,8 @@ mod replay;
 
 pub use outcome::digest as outcome_digest;
 
+use std::collections::BTreeMap;
+
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -28,7 +30,7 @@ use windtunnel_engine::world::{Input, JetStreamId, Role, Topology, World};
 use windtunnel_what_if::{Change, RecordedRun};
 
 use crate::format::controls::Values;
-use limits::{Limits, MAX_ADDED_CLIENTS, MAX_WIRE_BYTES};
+use limits::{Limits, MAX_ADDED_CLIENTS, MAX_LABEL_BYTES, MAX_WIRE_BYTES};
 pub use pack::PackError;
 use pack::pack;
 use place::Place;
@@ -76,9 +78,13 @@ pub struct SavedRun {
     /// The message that is followed, if any.
     #[serde(rename = "f", skip_serializing_if = "Option::is_none")]
     pub followed: Option<FollowedMessage>,
-    /// The user's choices in a playground, which decide the controls and streams that are shown.
+    /// The values of the user's sliders that the world does not have, and the flow that is shown.
     #[serde(rename = "v", default, skip_serializing_if = "is_default")]
     pub choices: Values,
+    /// The latest presses, for the captions of an author: the label of each one's control, by the number of
+    /// earlier inputs that are no replies. An action without a control has an empty label.
+    #[serde(rename = "k", default, skip_serializing_if = "is_default")]
+    pub presses: BTreeMap<usize, String>,
     /// The contents of the user's files: see [`SavedRun::with_contents`].
     #[serde(rename = "files", default, skip_serializing_if = "is_default")]
     files: files::FileContents,
@@ -355,6 +361,7 @@ impl SavedRun {
             shown: self.shown.filter(|shown| shown.position < position),
             what_if: None,
             followed: None,
+            presses: BTreeMap::new(),
             has_only_code: true,
             ..self.without_digests()
         }
@@ -423,6 +430,9 @@ impl SavedRun {
             added_clients += usize::from(matches!(delta.input, Input::AddClient(_)));
         }
         check_count("a session", added_clients, MAX_ADDED_CLIENTS, "added apps")?;
+        for label in self.presses.values() {
+            check_count("the label of a control", label.len(), MAX_LABEL_BYTES, "bytes")?;
+        }
         let shown = self.shown.map_or(0, |shown| shown.position);
         let last = self.final_outcome.as_ref().map_or(0, |(moment, _)| moment.position);
         let found = self.end.position.max(self.last_input_position()).max(shown).max(last);

@@ -129,10 +129,10 @@ impl Controls {
         shows.find(|it| self.is_chosen(it, chosen))?.kind.shown_names()
     }
 
-    /// Returns the value of each slider on which other controls depend.
+    /// Returns the value of each slider that shows no value of the world.
     pub fn choices(&self, chosen: &Values) -> Values {
         let mut choices = Values::new();
-        for SliderChoice { name, .. } in self.all.iter().flat_map(Control::required_choices) {
+        for Control { name, .. } in self.all.iter().filter(|control| control.query.is_none()) {
             if !choices.contains_key(name)
                 && let Some(value) = self.choice(name, chosen)
             {

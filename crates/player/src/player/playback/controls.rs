@@ -58,9 +58,15 @@ impl Playback {
         pending
     }
 
-    /// Returns the values of the sliders that decide what is shown. They go back with the timeline, except in
-    /// a lesson, whose highlights always play in the past.
+    /// Returns the values of the sliders that show no value of the world. They go back with the timeline,
+    /// except in a lesson, whose highlights always play in the past.
     pub(crate) fn choices(&self) -> &Values {
+        static NONE: Values = Values::new();
+        if let Some(chosen_in) = &self.chosen_in
+            && self.controls().is_some_and(|controls| !Arc::ptr_eq(controls, chosen_in))
+        {
+            return &NONE;
+        }
         if self.timeline.at_head() || self.has_chosen_in_past || self.playthrough().is_some() {
             return &self.latest_choices;
         }
@@ -78,7 +84,7 @@ impl Playback {
             && choices.get(FlowChoices::NAME) == self.choices().get(FlowChoices::NAME)
     }
 
-    /// Moves a slider that decides what is shown.
+    /// Moves a slider that shows no value of the world.
     pub(crate) fn choose(&mut self, name: String, value: String) {
         let before = self.choices().clone();
         self.timeline.keep_first_choices(&before);
@@ -98,13 +104,14 @@ impl Playback {
         states.into_iter().nth(index).filter(|state| matches!(state, ControlState::Switch(_)))
     }
 
-    /// Sets the choices from `chosen`, keeping only the sliders on which other controls depend, and the
+    /// Sets the choices from `chosen`, keeping only the sliders that show no value of the world, and the
     /// flow. If `chosen` is empty, clears them.
     pub(crate) fn set_choices(&mut self, chosen: &Values) {
         self.latest_choices = match self.controls() {
             Some(controls) if !chosen.is_empty() => controls.choices(chosen),
             _ => Values::new(),
         };
+        self.chosen_in = self.controls().cloned();
         if let Some(flow) = chosen.get(FlowChoices::NAME) {
             self.latest_choices.insert(FlowChoices::NAME.to_owned(), flow.clone());
         }

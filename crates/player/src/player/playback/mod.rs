@@ -21,7 +21,7 @@ use windtunnel_engine::client::Call;
 use windtunnel_engine::kernel::{EventId, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_events::step_index::Hop;
-use windtunnel_lesson::controls::Values;
+use windtunnel_lesson::controls::{Controls, Values};
 use windtunnel_lesson::{Lesson, Playthrough, Press};
 use windtunnel_query::apps::busy::is_busy;
 
@@ -53,6 +53,8 @@ pub struct Playback {
     pub(super) playground: Option<Arc<Lesson>>,
     /// The latest values of the sliders that decide what is shown; empty until the user has moved one.
     latest_choices: Values,
+    /// The controls in which `latest_choices` were made. In a lesson, another block starts afresh.
+    chosen_in: Option<Arc<Controls>>,
     /// True if the user has chosen in the past, to look at it differently. Until their next action,
     /// `latest_choices` then apply to every moment.
     has_chosen_in_past: bool,
@@ -79,6 +81,7 @@ impl Playback {
             preferences: Preferences::default(),
             playground: None,
             latest_choices: Values::new(),
+            chosen_in: None,
             has_chosen_in_past: false,
             flows: FlowSelector::default(),
             forecast: RefCell::default(),

@@ -48,7 +48,7 @@ impl Player {
             playback.timeline.set_skips_keyframes(position + REMEMBERED_STEPS < run.end);
             match replayer.advance_with(position, next_at, || playback.advance().is_some()) {
                 Replayed::Step => {}
-                Replayed::Input(logged) => apply(playback, &logged),
+                Replayed::Input(logged) => apply(playback, &logged, None),
                 Replayed::End => break,
             }
             report(((position - from) * 100 / run.end.saturating_sub(from).max(1)).min(100));

@@ -421,6 +421,7 @@ impl Opener<'_> {
         let tries = place.record.first_tries.get_or_insert_default();
         tries.is_from_link = !tries.answers.is_empty() || !tries.tasks.is_empty();
         player.playback.lesson.restore_record(&place.record, &answers);
+        player.playback.set_choices(&link.choices);
         player
     }
 
@@ -455,6 +456,7 @@ impl Opener<'_> {
             }
         }
         self.restore_record(&mut player, place, &answers).await;
+        player.playback.set_choices(&run.choices);
         let notice = notice.or(has_changed.then_some(VERSION_NOTICE));
         player.notice = notice.map(|text| Notice::Text(text.to_owned()));
         player

@@ -83,6 +83,7 @@ impl<'a> Replay<'a> {
         let mut found = [None; 3];
         let mut replies_fit = true;
         let mut has_moved = false;
+        let mut actions = 0;
         let first_shown = moments.iter().flatten().map(|it| it.position).min().unwrap_or(0);
         while self.await_turn(playback).await {
             let (position, next_at) = (playback.world().position(), playback.next_at());
@@ -99,7 +100,10 @@ impl<'a> Replay<'a> {
                 Replayed::Input(logged) => {
                     has_moved |= logged.position != position;
                     replies_fit &= is_awaited(&logged.input, playback.world());
-                    apply(playback, &logged);
+                    let is_action = !logged.input.is_reply();
+                    let press = run.presses.get(&actions).filter(|_| is_action);
+                    actions += usize::from(is_action);
+                    apply(playback, &logged, press.map(String::as_str));
                 }
                 Replayed::End if run.is_presented => {
                     self.complete_presentation(playback).await;
@@ -190,8 +194,8 @@ pub(super) fn is_awaited(input: &Input, world: &World) -> bool {
 }
 
 /// Applies a recorded input at its time. It begins a part, unless it is the next request of a command, or the
-/// reply of a program.
-pub(super) fn apply(playback: &mut Playback, logged: &LoggedInput<Input>) {
+/// reply of a program. `press` is the label of the press that began with it, if that is known.
+pub(super) fn apply(playback: &mut Playback, logged: &LoggedInput<Input>, press: Option<&str>) {
     let previous = playback.timeline.inputs().last().map(|previous| &previous.input);
     let has_same_caller = match (previous, &logged.input) {
         (Some(Input::Call { client: one, .. }), Input::Call { client: other, .. }) => one == other,
@@ -209,6 +213,9 @@ pub(super) fn apply(playback: &mut Playback, logged: &LoggedInput<Input>) {
     playback.timeline.idle_until(logged.at);
     if begins_press && !playback.timeline.is_on_presentation() {
         playback.undo.push(UndoEntry::here(&playback.timeline));
+    }
+    if let Some(label) = press {
+        playback.note_press((!label.is_empty()).then_some(label));
     }
     if playback.timeline.is_on_presentation() {
         let (console, world) = playback.timeline.console_mut();

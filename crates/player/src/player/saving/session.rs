@@ -111,6 +111,7 @@ impl Playback {
         let mut run = SavedRun::new(self.start_topology(), self.inputs(), world)
             .with_untied_inputs(self.timeline.untied_inputs(self.timeline.branch()));
         run.choices.clone_from(self.choices());
+        run.presses = self.timeline.press_labels(world.position());
         run
     }
 
@@ -203,6 +204,7 @@ impl Playback {
         if let Some(world) = last_world {
             run = run.with_outcome(world);
         }
+        run.choices.clone_from(self.choices());
         Some(run.with_untied_inputs(timeline.untied_inputs(branch)).at_place(Some(place)))
     }
 }

@@ -51,6 +51,26 @@ fn start_press(player: &mut Player, label: &str) {
     player.dispatch(PlayerCommand::UseControl { index, values: Values::new() });
 }
 
+#[test]
+fn a_caption_about_a_press_is_shown_after_a_link_and_a_reload_also_in_the_past() {
+    let lesson = with_captions(
+        "caption: Stored.|after: Publish|when: stream ORDERS last > before||caption: Started.|after: Start",
+    );
+    let mut player = open_lesson(&lesson);
+    assert_eq!(press(&mut player, "Publish"), "Stored.");
+    let reopen = |start| Player::open(SessionSource::Lesson(Arc::clone(&lesson), start)).unwrap();
+    let link = SavedRun::decode(&player.playback.link().encode()).unwrap();
+    assert_eq!(reopen(LessonStart::Link(link)).caption(), "Stored.");
+
+    let published = player.world().position();
+    player.play_line("nats kv add mine");
+    let once = reopen(LessonStart::Saved(player.save(Limits::SAVED)));
+    let mut twice = reopen(LessonStart::Saved(once.save(Limits::SAVED)));
+    assert_ne!(twice.caption(), "Stored.", "another action has followed");
+    twice.complete(PlayerCommand::SeekPosition(published));
+    assert_eq!(twice.caption(), "Stored.");
+}
+
 /// Presses a button, and returns the caption once playback rests.
 fn press(player: &mut Player, label: &str) -> String {
     start_press(player, label);
@@ -182,14 +202,15 @@ fn new_harm_comes_first_unless_the_conditions_mention_it() {
 }
 
 #[test]
-fn a_link_shows_no_caption_that_would_need_a_guess() {
+fn a_link_without_its_presses_shows_no_caption_that_would_need_a_guess() {
     let playground = with_captions(
         "caption: One.|when: stream ORDERS messages == 1|\
          caption: New.|when: event stored|caption: Nothing new.",
     );
     let mut player = open_lesson(&playground);
     let reopened = |player: &Player| {
-        let link = SavedRun::decode(&player.playback.link().shareable().unwrap()).unwrap();
+        let mut link = SavedRun::decode(&player.playback.link().shareable().unwrap()).unwrap();
+        link.presses.clear();
         Player::open(SessionSource::Lesson(Arc::clone(&playground), LessonStart::Link(link)))
             .unwrap()
     };

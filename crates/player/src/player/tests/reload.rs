@@ -19,6 +19,21 @@ fn a_reload_changes_nothing_anywhere_in_a_lesson() {
     assert_eq!(player.panel().next, NextStep::End);
 }
 
+#[test]
+fn a_slider_keeps_its_value_until_another_block_takes_its_place() {
+    let block =
+        "```controls\nslider size: Size, 1 to 9 = 5\nbutton: Add\ndo: nats kv add b{size}\n```";
+    let (front, _) = LESSON.split_once("## ").unwrap();
+    let text = format!("{front}## One\n\nText.\n\n{block}\n\n## Two\n\nText.\n\n{block}\n");
+    let size = |player: &mut Player| player.view_model().controls.unwrap().choices["size"].clone();
+    let mut player = open_lesson(&parse_lesson(&text));
+    player.dispatch(PlayerCommand::Choose { name: "size".to_owned(), value: "8".to_owned() });
+    let mut again = player.reloaded();
+    assert_eq!(size(&mut again), "8");
+    again.play_lesson(Next);
+    assert_eq!((again.panel().step, size(&mut again)), (1, "5".to_owned()));
+}
+
 /// Looking at things is no input, so the same world cannot be made again.
 #[test]
 fn a_task_that_was_done_by_looking_stays_done() {

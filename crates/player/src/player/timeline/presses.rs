@@ -1,9 +1,10 @@
 //! The user's presses on a branch, with what the caption needs to know of each: whether it failed, and what
 //! has happened since. So the caption of any moment can be found again, also in the past.
 //!
-//! Every action of the user counts as a press here. Links do not hold this record.
+//! Every action of the user counts as a press here. A saved run has only the labels of their controls, and
+//! its replay makes the record again.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
 use windtunnel_captions::{MIN_SHOWN_WEIGHT, Story, StoryRole, Topic};
@@ -214,6 +215,23 @@ impl Timeline {
             presses.pop_front();
         }
         presses.push_back(press);
+    }
+
+    /// Returns the presses whose first input comes before a position, as `SavedRun::presses` has them; none
+    /// without captions of an author.
+    pub(crate) fn press_labels(&self, end: u64) -> BTreeMap<usize, String> {
+        let actions = self.inputs_before(end).iter().filter(|logged| !logged.input.is_reply());
+        let positions: Vec<u64> = actions.map(|logged| logged.position).collect();
+        let mut labels = BTreeMap::new();
+        for press in &self.branches[self.branch().0].presses.presses {
+            let index = positions.partition_point(|position| *position < press.cursor.position);
+            if let Some(context) = &press.context
+                && index < positions.len()
+            {
+                labels.insert(index, context.control.clone().unwrap_or_default());
+            }
+        }
+        labels
     }
 
     /// Records the choices that were in force before the first press, unless those are known.
