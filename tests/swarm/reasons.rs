@@ -167,6 +167,7 @@ impl Reasons {
                         message.removal.is_some_and(|it| it.moment.at <= consumer.created());
                     (is_wanted || was_gone) && !was_delivered
                 }
+                MessageStatus::NotLast => is_wanted && !was_delivered && seq >= consumer.start(),
                 MessageStatus::Waiting(_) => is_wanted && seq >= consumer.next_sequence(),
                 MessageStatus::Acknowledged(ack) => {
                     ack.by.is_some_and(|by| answered(by, ack.for_later.unwrap_or(seq)))

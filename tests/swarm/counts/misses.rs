@@ -170,3 +170,64 @@ fn a_message_that_its_stream_and_its_mirror_have_both_lost_is_not_missed_too() {
     assert_eq!(script.count(Count::Missed), 0);
     assert_eq!(recount::check(&script.world).payloads(Count::Lost), ["order"]);
 }
+
+#[test]
+fn a_copy_in_a_deleted_stream_takes_nothing_from_its_successor() {
+    let add = "nats stream add A --storage memory --source B --defaults";
+    let mut script = Script::after(add);
+    let server = script.world.name(script.stream("us", "A").leader().unwrap()).to_owned();
+    script.run(&format!(
+        "fault crash {server}
+        sleep 15
+        nats stream add B --subjects s --replicas 3 --defaults
+        nats pub -J s order"
+    ));
+    // The deletion gets no answer, because the stream's only server is down.
+    script.try_line("nats stream rm A -f");
+    script.run(add);
+    script.run("sleep 5");
+    let replicas = script.stream("us", "A").replicas;
+    assert!(replicas.iter().any(|it| it.stream.created() != replicas[0].stream.created()));
+    script.run("fault heal all\nsleep 60");
+    assert_eq!(script.payloads("us", "A"), ["order"]);
+    assert!(recount::check(&script.world).payloads(Count::Missed).is_empty());
+}
+
+#[test]
+fn a_source_misses_a_message_that_its_origin_stored_twice_removed_once_and_lost() {
+    let script = Script::after(
+        r#"cli-eu> nats stream add S --subjects s --max-msgs 2 --defaults
+        fault cut eu us
+        nats stream add ALL --source '{"name":"S","domain":"eu"}' --defaults
+        fault duplicate cli-eu
+        cli-eu> nats pub -J s twice
+        cli-eu> nats pub -J s other
+        fault crash eu/n1 --lose-disk
+        fault heal all
+        sleep 30"#,
+    );
+    let recount = recount::check(&script.world);
+    assert_eq!(recount.payloads(Count::StoredTwice), ["twice"]);
+    assert_eq!(recount.payloads(Count::Lost), ["other"]);
+    assert_eq!(recount.payloads(Count::Missed), ["twice"]);
+}
+
+#[test]
+fn a_copy_that_has_dropped_a_message_still_misses_it_when_a_mirror_fetches_it_again() {
+    let mut script = Script::after(
+        r#"nats stream add A --subjects a --defaults
+        cli-eu> nats stream add M --storage memory --mirror '{"name":"A","domain":"us"}' --defaults
+        nats stream add ALL --subjects own --source '{"name":"M","domain":"eu"}' --defaults
+        nats pub -J own first -H Nats-Msg-Id:1
+        nats pub -J a second -H Nats-Msg-Id:1
+        sleep 15"#,
+    );
+    assert_eq!(script.payloads("eu", "M"), ["second"]);
+    assert_eq!(script.count(Count::Missed), 1);
+    script.run("fault dark eu\nsleep 1");
+    assert_eq!(script.count(Count::Missed), 1);
+    script.run("fault heal all\nsleep 60");
+    assert_eq!(script.payloads("eu", "M"), ["second"]);
+    assert_eq!(script.payloads("us", "ALL"), ["first"]);
+    assert_eq!(recount::check(&script.world).payloads(Count::Missed), ["second"]);
+}

@@ -51,7 +51,7 @@ pub(super) struct Fate<'a> {
     recount: &'a Recount,
     message: MessageIndex,
     outcome: Option<Count>,
-    /// The stream that has stored it first.
+    /// The stream that has stored it first, or a later one that has stored it in its place.
     home: Option<StreamIndex>,
     /// Its entries, without those that a later one has replaced.
     entries: Vec<&'a Entry>,
@@ -83,7 +83,9 @@ impl<'a> Fate<'a> {
             recount,
             message,
             outcome: recount.publishes.outcome(message),
-            home: all.first().map(|it| it.stream),
+            home: all.first().map(|first| {
+                all.iter().rfind(|new| replaces(recount, new, first)).unwrap_or(first).stream
+            }),
             entries,
             steps: recount.steps.iter().filter(|it| it.message == message).collect(),
         }
@@ -215,9 +217,9 @@ impl<'a> Fate<'a> {
     fn awaits(&self, consumer: &Consumer, entry: &Entry, event: EventId) -> Verdict {
         let Consumer { creation, deletion, config, .. } = consumer;
         let is_before = |confirmed: Option<EventId>| confirmed.is_some_and(|it| it < event);
-        let has_delivered = self
-            .steps_at(consumer)
-            .any(|it| it.delivery.stream_seq == entry.seq && it.event > creation.requested);
+        let has_delivered = self.steps_at(consumer).any(|it| {
+            it.delivery.stream_seq == entry.seq && it.event > creation.requested.max(entry.stored)
+        });
         if creation.requested > event
             || is_before(deletion.and_then(|it| it.confirmed))
             || has_delivered
@@ -331,6 +333,7 @@ impl<'a> Fate<'a> {
         Verdict::yes_if_certain(
             self.steps_at(consumer)
                 .all(|it| matches!(it.kind, StepKind::Sent | StepKind::Received))
+                && delivery.event > creation.requested
                 && deletion.is_none()
                 && config.inactive_threshold == 0
                 && self.entries_in(*stream).all(|it| it.removal.is_none())

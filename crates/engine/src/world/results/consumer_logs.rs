@@ -50,6 +50,8 @@ pub struct ConsumerLog {
     pub refused_pull: Option<PullRefusal>,
     /// The log of the consumer that had its name before.
     pub predecessor: Option<Arc<Self>>,
+    /// The log of the last consumer of its name that a request has deleted. Others may have expired since.
+    last_deleted: Option<Arc<Self>>,
     deliveries: CowMap<u64, Deliveries>,
 }
 
@@ -85,14 +87,15 @@ impl ConsumerLog {
         self.deliveries.iter_from(&seq).map(|(seq, it)| (StoredId { seq: *seq, at: it.stored }, it))
     }
 
-    /// Returns whether its delivery of a message is a replay on purpose: it has replaced a consumer that was
-    /// deleted on request, and that did not wait for an ack of the message.
-    pub(super) fn is_replay(&self, id: StoredId) -> bool {
-        self.predecessor.as_ref().is_some_and(|old| {
-            old.deletion.is_some()
-                && old.expired_after.is_none()
-                && old.deliveries(id).is_none_or(|it| it.end.is_some())
-        })
+    /// Returns the last consumer of its name that was deleted on request, unless that one still waited for an
+    /// ack of the message. To deliver again what that consumer or an earlier one has done is a replay on
+    /// purpose.
+    pub(super) fn replayed_consumer(&self, id: StoredId) -> Option<&ConsumerKey> {
+        let deleted = self.last_deleted.as_ref()?;
+        if deleted.deliveries(id).is_some_and(|it| it.end.is_none()) {
+            return None;
+        }
+        Some(&deleted.key)
     }
 
     /// Returns whether it has delivered an earlier message that had the same sequence.
@@ -346,8 +349,15 @@ impl ConsumerLogs {
         if latest.is_some_and(|it| it.key.created > key.created) {
             return;
         }
-        let predecessor =
-            latest.map(|old| Arc::new(ConsumerLog { predecessor: None, ..old.clone() }));
+        let predecessor = latest.map(|old| {
+            Arc::new(ConsumerLog { predecessor: None, last_deleted: None, ..old.clone() })
+        });
+        let last_deleted = match latest {
+            Some(old) if old.deletion.is_some() && old.expired_after.is_none() => {
+                predecessor.clone()
+            }
+            old => old.and_then(|it| it.last_deleted.clone()),
+        };
         if let Some(old) = &predecessor {
             Arc::make_mut(&mut self.0).remove(&old.key);
         }
@@ -362,6 +372,7 @@ impl ConsumerLogs {
             detailed_from: consumer.restored_until(),
             refused_pull: None,
             predecessor,
+            last_deleted,
             deliveries: CowMap::default(),
         };
         Arc::make_mut(&mut self.0).insert(key.clone(), Arc::new(log));

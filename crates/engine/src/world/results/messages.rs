@@ -394,8 +394,12 @@ impl TrackedMessage {
                 let mut counted = self.unread_placements().chain(self.undone_placement());
                 !counted.any(|it| it.id == missed.id && it.stream == missed.origin)
             }
-            // A message that no other stream has is lost, or was never promised.
-            Miss::Lost => self.placements.iter().any(|it| it.stream != missed.origin),
+            // A message that no other stream has is lost, or was never promised. If the origin had stored it
+            // twice and removed it once without harm, it counts nowhere else.
+            Miss::Lost => self.placements.iter().any(|it| {
+                it.stream != missed.origin
+                    || it.removal.as_ref().is_some_and(|it| !it.is_unread && !it.was_task)
+            }),
             Miss::SequenceReused | Miss::KnownId | Miss::Rejected | Miss::Passed => true,
         })
     }

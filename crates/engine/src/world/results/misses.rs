@@ -340,7 +340,9 @@ impl Judge<'_> {
         if !has_passed && (is_in_origin || is_carried || may_be_queued) {
             return None;
         }
-        if self.is_in_log(log, placement, message) || self.is_fetched_again(placement, message) {
+        if self.is_in_log(log, placement, message)
+            || self.is_fetched_again(placement, message, has_passed)
+        {
             return None;
         }
         if has_passed && log.knew_id_of(*id) {
@@ -360,8 +362,14 @@ impl Judge<'_> {
         Some(if is_reused { Miss::SequenceReused } else { Miss::Passed })
     }
 
-    /// Returns whether the origin has gone back to before a copy of its own, which it can fetch once more.
-    fn is_fetched_again(&self, placement: &Placement, message: &TrackedMessage) -> bool {
+    /// Returns whether the origin has gone back to before a copy of its own, which it can fetch once more. A
+    /// mirror fetches a message under the same sequence, which is of no use to a copy that `has_passed` it.
+    fn is_fetched_again(
+        &self,
+        placement: &Placement,
+        message: &TrackedMessage,
+        has_passed: bool,
+    ) -> bool {
         if !placement.is_copy() {
             return false;
         }
@@ -371,7 +379,9 @@ impl Judge<'_> {
         let has_gone_back = self.placements.is_replaced(placement)
             || origins().all(|it| it.store().last_seq() < placement.id.seq);
         has_gone_back
-            && origins().any(|it| it.config().mirror.is_some() || !it.config().sources.is_empty())
+            && origins().any(|it| {
+                (it.config().mirror.is_some() && !has_passed) || !it.config().sources.is_empty()
+            })
             && message.originals().any(|it| is_on_a_replica(self.world, it, message))
     }
 

@@ -203,13 +203,17 @@ impl Placements {
         self.point_to(id, &new);
         messages.harm.clear(&new.stream, seq);
         let mut given_up = Vec::new();
+        // A server that has missed a deletion can still store messages in the earlier stream.
+        let stream = new.stream.clone();
+        let succeeds =
+            |old: &StreamKey| old.shares_address(&stream) && old.created <= stream.created;
         messages.update(id, |message| {
             // A stream that has lost a message, and stores it again, has it only once. The same holds if it
             // has removed the message and gets it back from a copy, or takes the place of a deleted stream.
             let replaced = message.placements.extract_if(.., |old| {
                 if old.stream != new.stream {
                     let cause = old.removal.as_ref().map(|it| it.cause);
-                    return old.stream.shares_address(&new.stream)
+                    return succeeds(&old.stream)
                         && cause.is_none_or(|it| it == RemovalCause::StreamDeleted);
                 }
                 old.id.seq >= new.id.seq
@@ -221,8 +225,8 @@ impl Placements {
                 message.earlier_placements.push(old);
             }
             // To create a copy again is a repair.
-            message.left_behind.take_if(|lacking| lacking.promoted.shares_address(&new.stream));
-            message.missed.retain(|missed| !missed.copy.shares_address(&new.stream));
+            message.left_behind.take_if(|lacking| succeeds(&lacking.promoted));
+            message.missed.retain(|missed| !succeeds(&missed.copy));
             message.placements.reserve_exact(1);
             message.placements.push(new);
         });
@@ -336,8 +340,7 @@ impl Placements {
             return;
         }
         let consumer = logs.deliverer(stream, &delivery.consumer, stored);
-        let replay =
-            logs.get(&consumer).filter(|log| log.is_replay(stored)).map(|_| consumer.created);
+        let replayed = logs.get(&consumer).and_then(|log| log.replayed_consumer(stored));
         messages.update(id, |message| {
             if is_redelivery {
                 message.redeliveries = message.redeliveries.saturating_add(1);
@@ -350,10 +353,10 @@ impl Placements {
                 if let AckState::Sent(delivery) = &mut finish.ack {
                     *delivery = None;
                 }
-                if let Some(created) = replay
-                    && finish.moment.at < created
+                if replayed.is_some_and(|it| finish.consumer.created <= it.created)
+                    && finish.moment.at < consumer.created
                 {
-                    finish.replayed_by.get_or_insert(created);
+                    finish.replayed_by.get_or_insert(consumer.created);
                 }
             }
             message.give_ups.retain(|it| !it.consumer.shares_address(&consumer));
