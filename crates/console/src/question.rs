@@ -6,6 +6,11 @@
 const YES: &str = "Yes";
 const NO: &str = "No";
 
+/// Returns the last part of a path.
+pub(crate) fn base_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
 /// A question of a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Question {
@@ -85,7 +90,7 @@ impl Question {
     /// Returns the name of the file that it asks for, if it asks for one.
     pub fn wanted_file(&self) -> Option<&str> {
         let Purpose::File { path, .. } = &self.purpose else { return None };
-        Some(crate::session::base_name(path))
+        Some(base_name(path))
     }
 
     /// Returns the answer that a typed text means: a choice may be given by its beginning, or by its number.

@@ -27,7 +27,7 @@ mod terminal;
 
 pub use commands::command_for;
 pub use settings::SessionSettings;
-pub(super) use terminal::{EntryLabel, base_name, new_file};
+pub(super) use terminal::{EntryLabel, new_file};
 
 use super::complete::{Completion, complete};
 use super::contexts::Contexts;

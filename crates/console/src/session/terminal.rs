@@ -7,6 +7,7 @@ use bytes::Bytes;
 use crate::entry::{EarlierWork, EntryKind, Output};
 use crate::format::ibytes;
 use crate::line::{Line, LineKind};
+use crate::question::base_name;
 use windtunnel_engine::client::object::{File, Hasher};
 use windtunnel_engine::world::{Input, World};
 
@@ -136,11 +137,6 @@ impl Session {
             self.add_file(new_file(base_name(path), got.chunks.concat()));
         }
     }
-}
-
-/// Returns the last part of a path.
-pub(crate) fn base_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// Creates a file with this content.
