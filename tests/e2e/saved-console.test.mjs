@@ -94,7 +94,7 @@ test("objects keep their contents, and the page says what is left out", async ({
     await button(page, "Share").click();
     const dialog = page.getByRole("dialog", { name: "Share" });
     const link = dialog.getByRole("textbox", { name: "The link" });
-    await expect(dialog).toContainText("This run has got diary.txt from your computer");
+    await expect(dialog).toContainText("This run has used diary.txt from your computer");
     await expect(link).toHaveCount(0);
     expect(await accessibilityFindings(page)).toEqual([]);
     await dialog.getByRole("tab", { name: "Embed" }).click();

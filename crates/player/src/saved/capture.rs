@@ -120,7 +120,7 @@ pub fn own_files_notice(own_files: &BTreeSet<String>) -> Option<String> {
     }
     let names: Vec<&str> = own_files.iter().map(String::as_str).collect();
     Some(format!(
-        "This run has got {} from your computer. Anyone with a link to the run may be able to read what \
+        "This run has used {} from your computer. Anyone with a link to the run may be able to read what \
          is in {}.",
         list(&names),
         if names.len() == 1 { "it" } else { "them" }
