@@ -1,6 +1,6 @@
 //! The options in the address: `?write`, `?panels=wire,console`, `?tab=program`, `?embed=1`, `?figure=1`,
-//! `?theme=dark|light|auto`, `?motion=reduce`, `?present=1`, `?author`, `?resume`, and a shared session as
-//! `#s=…` (or `?s=…`, for hosts that drop fragments), or a third-party lesson as `#md=…`.
+//! `?theme=dark|light|auto`, `?motion=reduce`, `?present=1`, `?max-state=50000`, `?author`, `?resume`, and a
+//! shared session as `#s=…` (or `?s=…`, for hosts that drop fragments), or a third-party lesson as `#md=…`.
 //!
 //! The page of a lesson or playground names it in `<html data-opens>`, which counts unless the address names
 //! something else. In a SCORM package, the address cannot.
@@ -24,6 +24,8 @@ pub(crate) struct UrlOptions {
     pub(crate) starts_by_itself: bool,
     /// True if it opens in presentation mode.
     pub(crate) present: bool,
+    /// The most characters of a state that the host keeps, if it has said so.
+    pub(crate) max_state: Option<usize>,
     /// True if failed conditions of a lesson are shown, for its author.
     pub(crate) author: bool,
     /// True for the page *Write a lesson*.
@@ -74,6 +76,7 @@ impl UrlOptions {
             figure: is_on("figure"),
             starts_by_itself: get("start").is_some_and(|value| value == "auto"),
             present: is_on("present"),
+            max_state: get("max-state").and_then(|value| value.parse().ok()),
             author: get("author").is_some(),
             write: get("write").is_some(),
             template: get("write").filter(|value| !value.is_empty()),

@@ -107,6 +107,8 @@ export interface WindTunnelAttributes {
   theme?: Theme;
   /** `none`, or some of `results,sequence,wire,console,program,legend`. */
   panels?: string;
+  /** The most characters of a state that the page keeps, up to 190,000. States then have the code too. */
+  "max-state"?: number | `${number}`;
   /** Loads the engine at once. */
   start?: "auto";
   /** Opens presentation mode. On the current slide of a deck, it takes Page down and Page up. */

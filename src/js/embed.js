@@ -29,6 +29,7 @@ import { Tick } from "./embed-tick.js";
     "panels",
     "start",
     "present",
+    "max-state",
     "tick",
     "figure",
   ];
@@ -454,7 +455,7 @@ import { Tick } from "./embed-tick.js";
       const page = named ? `${named.kind}-${encodeURIComponent(named.name)}.html` : (linked ?? "embed.html");
       const url = new URL(this.hasAttribute("src") ? "embed.html" : page, SITE);
       url.search = `embed=1&theme=${this.#wantedTheme()}`;
-      for (const option of ["panels", "start", "present"]) {
+      for (const option of ["panels", "start", "present", "max-state"]) {
         const value = this.getAttribute(option);
         if (value !== null) url.searchParams.set(option, value);
       }

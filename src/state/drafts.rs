@@ -39,6 +39,8 @@ pub(crate) struct Drafts {
     pub(crate) wants_focus: RwSignal<bool>,
     /// The number of changes that the user has made to any code.
     pub(crate) edits: RwSignal<u64>,
+    /// True if the state that the host of this embed has got last has the code.
+    pub(crate) is_in_host_state: RwSignal<bool>,
     player: PlayerHandle,
     stored: RwSignal<ProgramDrafts>,
     /// The draft that was changed last in this browser, before these were loaded.
@@ -92,6 +94,7 @@ impl Drafts {
             exercise,
             wants_focus,
             edits,
+            is_in_host_state: RwSignal::new(false),
             player,
             stored,
             last,

@@ -6,7 +6,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use windtunnel_lesson::third_party::Finding;
 use windtunnel_player::host::{
-    HostContent, HostReport, Reporter, Request, StateError, restore, step_command,
+    HostContent, HostReport, Reporter, Request, StateError, programs_in, restore, step_command,
 };
 use windtunnel_player::saved::SaveError;
 use windtunnel_player::what_if::WhatIf;
@@ -14,6 +14,7 @@ use windtunnel_player::{Direction, PlayerCommand};
 
 use super::autosave::{Autosave, is_kept_by_host};
 use super::content::{OpenTarget, Start, Supplier};
+use super::drafts::Drafts;
 use super::handle::PlayerHandle;
 use super::loader::Loader;
 use crate::browser::host;
@@ -24,6 +25,10 @@ use crate::browser::url_options::UrlOptions;
 struct Connection {
     player: PlayerHandle,
     loader: Loader,
+    drafts: Drafts,
+    autosave: Autosave,
+    /// See [`UrlOptions::max_state`].
+    max_state: Option<usize>,
     reporter: StoredValue<Reporter>,
     /// True while no message waits. Progress is reported only then, so that a host that restores a state gets
     /// no report of the first step.
@@ -34,10 +39,14 @@ struct Connection {
 
 /// Talks to the page around this frame from now on.
 pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) {
-    let reporter = StoredValue::default();
+    let max_state = options.max_state;
+    let reporter = StoredValue::new(Reporter::new(max_state));
+    let drafts = expect_context::<Drafts>();
+    let autosave = expect_context::<Autosave>();
     let is_idle = RwSignal::new(false);
     let is_blank = StoredValue::new(!options.names_something());
-    let connection = Connection { player, loader, reporter, is_idle, is_blank };
+    let connection =
+        Connection { player, loader, drafts, autosave, max_state, reporter, is_idle, is_blank };
     // This follows the first content without a pause, so that the still stays until the host's is open too.
     let mut is_listening = false;
     Effect::new(move || {
@@ -52,7 +61,6 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
         let lines: Vec<String> = errors.iter().map(Finding::to_string).collect();
         (!lines.is_empty()).then(|| lines.join("\n"))
     });
-    let autosave = expect_context::<Autosave>();
     let lacks_actions = RwSignal::new(false);
     // A presentation remembers nothing anyway.
     if is_kept_by_host() && !options.present {
@@ -60,13 +68,21 @@ pub(crate) fn serve(player: PlayerHandle, loader: Loader, options: &UrlOptions) 
             autosave.report(if lacks_actions.get() { Err(SaveError::EmbedState) } else { Ok(()) });
         });
     }
+    let mut code_edits = 0;
     Effect::new(move || {
         player.model.track();
+        if std::mem::replace(&mut code_edits, drafts.edits.get()) != code_edits {
+            reporter.write_value().set_programs(drafts.save());
+        }
         if is_idle.get() {
             let reports = reporter
                 .try_update_value(|reporter| player.with_own_player(|own| reporter.poll(own)));
             for report in reports.iter().flatten() {
                 host::report(&to_json(report));
+            }
+            let has_code = reporter.read_value().has_code();
+            if has_code != drafts.is_in_host_state.get_untracked() {
+                drafts.is_in_host_state.set(has_code);
             }
             let lacks_now = reporter.read_value().lacks_actions();
             if lacks_now != lacks_actions.get_untracked() {
@@ -143,9 +159,12 @@ impl Connection {
                 self.loader.base.set(base);
                 self.loader.error.set(None);
                 self.is_blank.set_value(false);
-                reporter.set_value(Reporter::default());
+                self.restart_reporter();
             }
-            Request::GetState => return Ok(Some(player.with_own_player(Reporter::state))),
+            Request::GetState => {
+                let reporter = reporter.read_value();
+                return Ok(Some(player.with_own_player(|own| reporter.state(own))));
+            }
             Request::SetState { state } => {
                 let restored = player.with_own_player(|own| restore(own, &state));
                 if let Err(why @ StateError::LessonChanged) = &restored {
@@ -155,13 +174,25 @@ impl Connection {
                 let opened = player.opener.open(source).await;
                 let opened =
                     opened.map_err(|why| format!("The state cannot be restored: {why}."))?;
-                reporter.set_value(Reporter::default());
                 player.replace_player(opened);
+                if let Some((programs, label)) = programs_in(&state).zip(self.autosave.label()) {
+                    self.drafts.load(programs, &label);
+                }
+                self.restart_reporter();
                 self.loader.error.set(None);
                 self.loader.resume();
             }
         }
         Ok(None)
+    }
+
+    /// Forgets what the host has heard, because other content or another state is shown.
+    fn restart_reporter(self) {
+        let mut reporter = Reporter::new(self.max_state);
+        if self.drafts.has_own_code() {
+            reporter.set_programs(self.drafts.save());
+        }
+        self.reporter.set_value(reporter);
     }
 
     /// Presses a key of the remote control. Returns the reply if there is no further step.

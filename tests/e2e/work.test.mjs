@@ -217,6 +217,38 @@ test("Undo after a reload takes its command out of the console, and adds no entr
   await expect(list(page).getByRole("listitem")).toHaveText([/MINE/]);
 });
 
+test("a host that keeps a longer state gets the code too, for another computer", async ({
+  page,
+  browser,
+  serve,
+  baseURL,
+}) => {
+  const html = `<link rel="icon" href="data:,"><script src="${baseURL}embed.js"></script>
+    <wind-tunnel playground="empty" start="auto" max-state="50000"></wind-tunnel>`;
+  const { origin } = await serve({ pages: { "/": coursePage(html) } });
+  const openProgram = async (host) => {
+    await host.goto(origin);
+    const frame = await frameOf(host);
+    await started(frame);
+    await openTab(frame, "Program");
+    return frame;
+  };
+  const typed = `// ${Array.from({ length: 3_000 }, (_, n) => (n * 7_919) % 10_007).join("\n// ")}`;
+  const frame = await openProgram(page);
+  await paste(frame, `// mine\n${typed}`);
+  const getState = () => page.locator("wind-tunnel").evaluate((element) => element.getState());
+  await expect.poll(async () => (await getState()).length).toBeGreaterThan(4_096);
+  await expect(frame.getByText("Your code is kept only in this tab")).toBeHidden();
+
+  const elsewhere = await browser.newPage();
+  const other = await openProgram(elsewhere);
+  await elsewhere
+    .locator("wind-tunnel")
+    .evaluate((element, text) => element.setState(text), await getState());
+  await expect.poll(() => code(other)).toMatch(/^\/\/ mine\n\/\/ 0\n\/\/ 7919\n/);
+  await elsewhere.close();
+});
+
 test("a frame uses no database", async ({ page, serve, baseURL }) => {
   await page.addInitScript(() => {
     IDBFactory.prototype.open = () => console.error("the database was opened");

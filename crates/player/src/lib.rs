@@ -19,6 +19,7 @@ pub mod lesson_editor;
 pub mod own_figure;
 mod pacing;
 mod player;
+mod program_drafts;
 mod random_use;
 #[cfg(test)]
 mod sample_lesson;

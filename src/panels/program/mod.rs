@@ -90,7 +90,7 @@ pub(crate) fn ProgramTab() -> impl IntoView {
             />
             <div class="program__result">
                 <StateLine sender/>
-                <Show when=move || is_embedded && drafts.edits.get() != 0>
+                <Show when=move || is_embedded && drafts.edits.get() != 0 && !drafts.is_in_host_state.get()>
                     <p class="program__state" data-testid="program-unsaved">
                         "Your code is kept only in this tab. Copy it before you close the tab."
                     </p>

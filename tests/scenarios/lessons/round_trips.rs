@@ -120,7 +120,7 @@ impl User {
                 return Self::new(&self.lesson, source);
             }
             Trip::HostState => {
-                let HostReport::State { state, .. } = Reporter::state(player) else {
+                let HostReport::State { state, .. } = self.reporter.state(player) else {
                     panic!("no state")
                 };
                 assert!(state.len() <= Limits::HOST_STATE.chars);

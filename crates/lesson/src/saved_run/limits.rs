@@ -32,6 +32,8 @@ impl Limits {
         Self { chars: 30_000_000, bytes: 30_000_000, steps: u64::MAX, turns: 100_000 };
     /// The state of an embed, which must fit into `cmi.suspend_data` of SCORM 1.2.
     pub const HOST_STATE: Self = Self { chars: 4_096, ..Self::LINK };
+    /// The state of an embed whose host keeps more. It must fit into a message.
+    pub const LONG_HOST_STATE: Self = Self { chars: 190_000, ..Self::LINK };
     /// A message from the host of an embed, as JSON. It may hold a link or a lesson.
     pub const HOST_MESSAGE: Self = Self { chars: 200_000, ..Self::LINK };
     /// A third-party lesson in a link.

@@ -18,7 +18,7 @@ use super::player::command::{Direction, LessonCommand, PlayerCommand};
 use super::shared_link;
 
 pub use reporter::Reporter;
-pub use state::{StateError, restore};
+pub use state::{StateError, StateRoom, programs_in, restore};
 pub use windtunnel_lesson::place::Solved;
 
 /// A message from the host.
@@ -118,7 +118,7 @@ pub enum HostReport {
     },
     /// The state, for [`Request::SetState`].
     State {
-        /// Up to 4,096 characters that are safe in a URL.
+        /// Characters that are safe in a URL: up to 4,096, or [as many as the host keeps](StateRoom).
         state: String,
         /// A state of a few characters with only the step and the first tries; empty without a lesson or
         /// playground.

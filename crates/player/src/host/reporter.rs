@@ -5,8 +5,9 @@ use std::sync::Arc;
 use windtunnel_lesson::place::SavedTries;
 use windtunnel_lesson::{Lesson, WaitReason, page};
 
-use super::{HostReport, Score, state};
+use super::{HostReport, Score, StateRoom, state};
 use crate::player::{ActionState, Player, SessionFingerprint};
+use crate::program_drafts::ProgramDrafts;
 
 /// The learner's progress in the lesson that is shown, as far as the host has heard of it.
 #[derive(Debug, Default)]
@@ -29,15 +30,37 @@ pub struct Reporter {
     was_pending: bool,
     /// True if the latest state had no room for the user's actions.
     lacks_actions: bool,
+    room: StateRoom,
+    /// True if the code has changed since the latest state.
+    has_new_code: bool,
+    /// True if the latest state has the code.
+    has_code: bool,
 }
 
 impl Reporter {
+    /// Creates a reporter for a host that may have said how many characters of a state it keeps.
+    pub fn new(max_chars: Option<usize>) -> Self {
+        Self { room: StateRoom { max_chars, programs: None }, ..Self::default() }
+    }
+
+    /// Sets the code in the tab *Program*, for the following states.
+    pub fn set_programs(&mut self, programs: ProgramDrafts) {
+        self.room.programs = Some(programs);
+        self.has_new_code = self.room.max_chars.is_some();
+    }
+
+    /// Returns whether the latest state that was reported has the code.
+    pub const fn has_code(&self) -> bool {
+        self.has_code
+    }
+
     /// Starts over if another lesson is shown. The tries with which it has opened are no news.
     fn follow(&mut self, player: &Player, lesson: &Lesson) {
         let version = Some((Arc::clone(&lesson.file), lesson.text_digest));
         if self.version != version {
             let tries = player.playback().own_first_tries().save(lesson);
-            *self = Self { version, tries, ..Self::default() };
+            *self =
+                Self { version, tries, room: std::mem::take(&mut self.room), ..Self::default() };
         }
     }
 
@@ -70,8 +93,9 @@ impl Reporter {
         let revision = player.playback().revision();
         if !has_step_changed && !is_at_rest {
             // The learner may leave while an outcome is playing, so the state cannot wait for its end.
-            let has_news =
-                has_new_try || (player.is_showing_step() && self.revision != Some(revision));
+            let has_news = has_new_try
+                || self.has_new_code
+                || (player.is_showing_step() && self.revision != Some(revision));
             return if has_news { vec![self.report_state(player, lesson)] } else { Vec::new() };
         }
         let mut reports = std::mem::take(&mut self.unreported);
@@ -81,7 +105,10 @@ impl Reporter {
             reports.push(HostReport::Step { lesson: name(), step: step + 1, of, title });
         }
         let logged = is_at_rest.then_some(revision);
-        if std::mem::replace(&mut self.logged, logged) != logged || !reports.is_empty() {
+        if std::mem::replace(&mut self.logged, logged) != logged
+            || !reports.is_empty()
+            || self.has_new_code
+        {
             reports.push(self.report_state(player, lesson));
         }
         if is_at_rest && play.pending_wait() == Some(WaitReason::End) {
@@ -96,8 +123,10 @@ impl Reporter {
     }
 
     fn report_state(&mut self, player: &Player, lesson: &Lesson) -> HostReport {
-        let state = state::encode_lesson(player, lesson);
+        let state = state::encode_lesson(player, lesson, &self.room);
         self.lacks_actions = state.lacks_actions;
+        self.has_code = state.has_code;
+        self.has_new_code = false;
         self.revision = Some(player.playback().revision());
         HostReport::State { state: state.text, progress: state.progress }
     }
@@ -129,7 +158,10 @@ impl Reporter {
         }
         let is_pending = player.playback().action_state() == ActionState::Spreading;
         let has_ended = std::mem::replace(&mut self.was_pending, is_pending) && !is_pending;
-        if has_ended || before.is_none_or(|before| revision.has_action_since(before)) {
+        if has_ended
+            || self.has_new_code
+            || before.is_none_or(|before| revision.has_action_since(before))
+        {
             reports.push(self.report_state(player, playground));
         }
         if !player.playback().inputs().is_empty() {
@@ -139,12 +171,12 @@ impl Reporter {
     }
 
     /// Returns the state of a player, or an error if that is too large.
-    pub fn state(player: &Player) -> HostReport {
+    pub fn state(&self, player: &Player) -> HostReport {
         if let Some(lesson) = player.playback().lesson_or_playground() {
-            let state = state::encode_lesson(player, lesson);
+            let state = state::encode_lesson(player, lesson, &self.room);
             return HostReport::State { state: state.text, progress: state.progress };
         }
-        match state::encode_run(player) {
+        match state::encode_run(player, &self.room) {
             Ok(state) => HostReport::State { state, progress: String::new() },
             Err(why) => HostReport::Error {
                 message: format!("This run is too large to save as a state: {why}."),

@@ -10,6 +10,7 @@ use windtunnel_lesson::{Lesson, Playthrough, page};
 
 use super::progress;
 use crate::player::{LessonStart, Player, SessionSource};
+use crate::program_drafts::ProgramDrafts;
 
 /// The reason why a state cannot be restored.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -36,18 +37,45 @@ struct HostState {
     answers: Vec<Option<bool>>,
     /// For each task that is decided, true if it was solved without help.
     tasks: Vec<Option<bool>>,
+    /// The code in the tab *Program*, if the host keeps it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    programs: Option<ProgramDrafts>,
+}
+
+/// The room that a host has for a state, and the code that is to go into it.
+#[derive(Debug, Clone, Default)]
+pub struct StateRoom {
+    /// The most characters that the host keeps, if it has said so.
+    pub max_chars: Option<usize>,
+    /// The code in the tab *Program*. It is saved only for a host that has said how much it keeps.
+    pub programs: Option<ProgramDrafts>,
+}
+
+impl StateRoom {
+    fn limits(&self) -> Limits {
+        let chars = self.max_chars.unwrap_or(0);
+        let chars = chars.clamp(Limits::HOST_STATE.chars, Limits::LONG_HOST_STATE.chars);
+        Limits { chars, ..Limits::HOST_STATE }
+    }
+
+    fn programs(&self) -> Option<ProgramDrafts> {
+        self.max_chars.and_then(|_| self.programs.clone())
+    }
 }
 
 impl HostState {
     fn decode(text: &str) -> Result<Self, FormatError> {
-        let state: Self = saved_run::from_text(text, Limits::HOST_STATE)?;
+        let state: Self = saved_run::from_text(text, Limits::LONG_HOST_STATE)?;
         state.run.check(Limits::SAVED)?;
+        if state.programs.as_ref().is_some_and(|programs| programs.check_size().is_err()) {
+            return Err(FormatError::Damaged);
+        }
         Ok(state)
     }
 
-    fn encode(&self) -> Result<String, FormatError> {
+    fn encode(&self, room: &StateRoom) -> Result<String, FormatError> {
         self.run.check(Limits::SAVED)?;
-        saved_run::to_text(self, Limits::HOST_STATE)
+        saved_run::to_text(self, room.limits())
     }
 }
 
@@ -58,11 +86,13 @@ pub(super) struct Encoded {
     pub(super) progress: String,
     /// True if there was no room for the user's actions.
     pub(super) lacks_actions: bool,
+    /// True if it has the code in the tab *Program*.
+    pub(super) has_code: bool,
 }
 
-/// Encodes the state of a lesson or playground. If that is too long, it leaves out the starting world, and
-/// then the run.
-pub(super) fn encode_lesson(player: &Player, lesson: &Lesson) -> Encoded {
+/// Encodes the state of a lesson or playground. If that is too long, it leaves out the starting world, then
+/// the code, and then the run.
+pub(super) fn encode_lesson(player: &Player, lesson: &Lesson, room: &StateRoom) -> Encoded {
     let mut run = player.save(Limits::SAVED);
     let place = run.place.get_or_insert_with(|| lesson.first_place());
     // The host has heard of a step as soon as it is chosen, so its state must lead into it.
@@ -71,23 +101,32 @@ pub(super) fn encode_lesson(player: &Player, lesson: &Lesson) -> Encoded {
     place.record.first_tries.take_if(|tries| !tries.is_from_link);
     let tries = player.playback().own_first_tries().save(lesson);
     let progress = progress::encode(lesson, place, &tries);
-    let mut state = HostState { run, answers: tries.answers, tasks: tries.tasks };
+    let mut state =
+        HostState { run, answers: tries.answers, tasks: tries.tasks, programs: room.programs() };
     // A lesson always builds its own world.
-    if lesson.is_playground
-        && let Ok(text) = state.encode()
-    {
-        return Encoded { text, progress, lacks_actions: false };
+    let mut text = if lesson.is_playground { state.encode(room).ok() } else { None };
+    if text.is_none() {
+        state.run.start = None;
+        text = state.encode(room).ok();
     }
-    state.run.start = None;
-    match state.encode() {
-        Ok(text) => Encoded { text, progress, lacks_actions: false },
-        Err(_) => Encoded { text: progress.clone(), progress, lacks_actions: true },
+    if text.is_none() && state.programs.take().is_some() {
+        text = state.encode(room).ok();
     }
+    let (lacks_actions, has_code) = (text.is_none(), state.programs.is_some());
+    Encoded { text: text.unwrap_or_else(|| progress.clone()), progress, lacks_actions, has_code }
 }
 
 /// Returns the state of a run that has no lesson or playground, or the limit that it exceeds.
-pub(super) fn encode_run(player: &Player) -> Result<String, FormatError> {
-    HostState { run: player.save(Limits::LINK), answers: Vec::new(), tasks: Vec::new() }.encode()
+pub(super) fn encode_run(player: &Player, room: &StateRoom) -> Result<String, FormatError> {
+    let run = player.save(Limits::LINK);
+    let state =
+        HostState { run, answers: Vec::new(), tasks: Vec::new(), programs: room.programs() };
+    state.encode(room).or_else(|_| HostState { programs: None, ..state }.encode(room))
+}
+
+/// Returns the code in a state, if it has any.
+pub fn programs_in(text: &str) -> Option<ProgramDrafts> {
+    HostState::decode(text).ok()?.programs
 }
 
 /// Returns the source of a state of what `shown` plays. An empty text stands for the beginning.
@@ -103,7 +142,7 @@ pub fn restore(shown: &Player, text: &str) -> Result<SessionSource, StateError> 
         let lesson = lesson.ok_or_else(|| StateError::OtherContent("a lesson".to_owned()))?;
         return without_run(lesson, progress::decode(lesson, text).ok_or(FormatError::Damaged)?);
     }
-    let HostState { mut run, answers, tasks } = HostState::decode(text)?;
+    let HostState { mut run, answers, tasks, .. } = HostState::decode(text)?;
     let Some(place) = &mut run.place else {
         if lesson.is_some() || run.start.as_deref() != Some(shown.playback().start_topology()) {
             return Err(StateError::OtherContent("a link with custom clusters".to_owned()));

@@ -59,14 +59,14 @@ impl Embed {
     }
 
     fn get_state(&self) -> String {
-        match Reporter::state(&self.player) {
+        match self.reporter.state(&self.player) {
             HostReport::State { state, .. } => state,
             other => panic!("{other:?}"),
         }
     }
 
     fn get_progress(&self) -> String {
-        match Reporter::state(&self.player) {
+        match self.reporter.state(&self.player) {
             HostReport::State { progress, .. } => progress,
             other => panic!("{other:?}"),
         }
@@ -441,9 +441,35 @@ fn what_is_too_large_for_a_host_gets_an_error_that_names_the_limit() {
     let mut embed = Embed::for_world("one-order");
     embed.player.enter("nats pub orders.new '{{Random 9000 9000}}'");
     embed.play_to_rest();
-    let report = Reporter::state(&embed.player);
+    let report = embed.reporter.state(&embed.player);
     assert!(
         matches!(&report, HostReport::Error { message } if message.contains("4096")),
         "{report:?}"
     );
+}
+
+#[test]
+fn a_host_that_keeps_more_gets_a_long_run_and_the_code() {
+    let mut drafts = crate::program_drafts::ProgramDrafts::default();
+    drafts.show("mine".to_owned());
+    for max_chars in [None, Some(50_000)] {
+        let mut embed =
+            Embed { reporter: Reporter::new(max_chars), ..Embed::new(open_playground("empty")) };
+        embed.poll_reports();
+        embed.reporter.set_programs(drafts.clone());
+        embed.poll_reports();
+        assert_eq!(programs_in(&embed.state), max_chars.map(|_| drafts.clone()));
+        assert_eq!(embed.reporter.has_code(), max_chars.is_some());
+
+        let noise: String = (0..1_000_u64)
+            .map(|n| format!("{:x}", n.wrapping_mul(0x9e37_79b9_7f4a_7c15)))
+            .collect();
+        embed.player.enter(&format!("nats pub a {noise}"));
+        embed.play_to_rest();
+        assert_eq!(embed.reporter.lacks_actions(), max_chars.is_none());
+        assert!(embed.state.len() <= max_chars.unwrap_or(Limits::HOST_STATE.chars));
+        let again =
+            Player::open(restore(&open_playground("empty"), &embed.state).unwrap()).unwrap();
+        assert_eq!(again.playback().inputs().len(), usize::from(max_chars.is_some()));
+    }
 }

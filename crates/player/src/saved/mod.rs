@@ -3,7 +3,6 @@
 mod capture;
 mod contents;
 mod entries;
-mod programs;
 mod progress;
 mod work;
 
@@ -12,10 +11,10 @@ use std::mem::discriminant;
 use windtunnel_lesson::saved_run::FormatError;
 
 pub use crate::player::saved_console::{SavedConsole, TranscriptEntry};
+pub use crate::program_drafts::{ProgramDraft, ProgramDrafts};
 pub use capture::{Capture, SharedRun, own_files_notice};
 pub use contents::PackedWork;
 pub use entries::{EntryWrite, OwnEntries, Placement, StoredEntry};
-pub use programs::{ProgramDraft, ProgramDrafts};
 pub use progress::{CourseProgress, LessonProgress};
 pub use work::{CUSTOM_TITLE, SavedWork, Stamp, WorkLabel};
 

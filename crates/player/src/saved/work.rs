@@ -25,12 +25,6 @@ pub const CUSTOM_TITLE: &str = "Custom clusters";
 const MAX_NAME_CHARS: usize = 80;
 /// The most streams that a summary names.
 const MAX_NAMED_STREAMS: usize = 3;
-/// The most drafts of programs in a file.
-const MAX_DRAFTS: usize = 1_000;
-/// The most bytes of the name of such a draft.
-const MAX_DRAFT_NAME_BYTES: usize = 128;
-/// The most bytes of all those drafts, as JSON.
-const MAX_CODE_BYTES: usize = 8_000_000;
 /// The most bytes of work that each save copies to Web Storage, which blocks the page and has little room.
 const MAX_SMALL_BYTES: usize = 300_000;
 
@@ -164,17 +158,7 @@ impl SavedWork {
         let work = Self { files: BTreeMap::new(), ..work };
         let work = work.unpacked().map_err(|why| why.to_string())?;
         work.console.check_size()?;
-        if work.programs.all.len() > MAX_DRAFTS {
-            return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
-        }
-        let mut names = work.programs.all.keys().chain(&work.programs.current);
-        if names.any(|name| name.len() > MAX_DRAFT_NAME_BYTES) {
-            return Err(format!("a program name can be at most {MAX_DRAFT_NAME_BYTES} bytes"));
-        }
-        let programs = serde_json::to_string(&work.programs).unwrap_or_default();
-        if programs.len() > MAX_CODE_BYTES {
-            return Err(format!("its code is too long: the limit is {MAX_CODE_BYTES} bytes"));
-        }
+        work.programs.check_size()?;
         let has_changes = !work.fits_tab();
         Ok(Self {
             label: WorkLabel {

@@ -257,7 +257,7 @@ fn a_what_if_and_a_hosts_state_of_a_burst_stay_within_budget() {
     let mut page = Page::with_one_order();
     page.type_text(BURST);
     page.rest();
-    let HostReport::State { state, .. } = Reporter::state(&page.player) else {
+    let HostReport::State { state, .. } = Reporter::default().state(&page.player) else {
         panic!("it has a state");
     };
     let source = restore(&page.player, &state).unwrap();

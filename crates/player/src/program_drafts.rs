@@ -7,6 +7,13 @@ use windtunnel_engine::client::user_program::Language;
 use windtunnel_model::ProgramView;
 use windtunnel_model::lesson::ExerciseView;
 
+/// The most drafts in a file or a host's state.
+const MAX_DRAFTS: usize = 1_000;
+/// The most bytes of the name of such a draft.
+const MAX_DRAFT_NAME_BYTES: usize = 128;
+/// The most bytes of all those drafts, as JSON.
+const MAX_CODE_BYTES: usize = 8_000_000;
+
 /// Code, and how to run it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ProgramDraft {
@@ -57,6 +64,23 @@ pub struct ProgramDrafts {
 }
 
 impl ProgramDrafts {
+    /// Checks drafts that may be anyone's.
+    ///
+    /// # Errors
+    /// The limit that they exceed, as a clause.
+    pub(crate) fn check_size(&self) -> Result<(), String> {
+        if self.all.len() > MAX_DRAFTS {
+            return Err(format!("it has too many programs: the limit is {MAX_DRAFTS}"));
+        }
+        if self.all.keys().chain(&self.current).any(|name| name.len() > MAX_DRAFT_NAME_BYTES) {
+            return Err(format!("a program name can be at most {MAX_DRAFT_NAME_BYTES} bytes"));
+        }
+        if serde_json::to_string(self).unwrap_or_default().len() > MAX_CODE_BYTES {
+            return Err(format!("its code is too long: the limit is {MAX_CODE_BYTES} bytes"));
+        }
+        Ok(())
+    }
+
     /// Puts a draft into the editor.
     pub fn show(&mut self, name: String) {
         self.current = Some(name);
