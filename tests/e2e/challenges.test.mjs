@@ -80,7 +80,7 @@ test("the editor checks the homework of the guide", async ({ page }) => {
   await expect(page.getByText(/of all 9 combinations of the controls, 2 pass/i)).toBeVisible();
 });
 
-test("homework outlives a change of its prose, and the learner hears if more has changed", {
+test("homework outlives a change of its prose or tests, and the learner hears if it is replaced", {
   tag: "@full",
 }, async ({ page, serve, baseURL }) => {
   const pages = {
@@ -104,7 +104,16 @@ test("homework outlives a change of its prose, and the learner hears if more has
   await button(reworded, "Run the tests").click();
   await expect(result(reworded)).toContainText("2 of 2 tests pass");
 
-  pages["/homework.md"] = HOMEWORK.replace("messages >= 4", "messages >= 3");
+  pages["/homework.md"] = HOMEWORK.replace("messages >= 4", "messages >= 6");
+  await page.reload();
+  const harder = await frameOf(page);
+  await expect(harder.getByRole("slider", { name: "Replicas" })).toHaveAttribute("aria-valuetext", "3");
+  await expect(result(harder)).toContainText("1 of 2 tests pass");
+
+  pages["/homework.md"] = HOMEWORK.replace("Keep the orders", "Week 2").replace(
+    "messages >= 4",
+    "messages >= 3",
+  );
   await page.reload();
   await expect((await frameOf(page)).getByTestId("notice")).toContainText(
     "Your saved work cannot be restored",

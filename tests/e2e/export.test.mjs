@@ -13,7 +13,7 @@ import json, sys, zipfile
 archive = zipfile.ZipFile(sys.argv[1])
 print(json.dumps({name: archive.read(name).decode() for name in archive.namelist()}))`;
 
-/** Writes files, given their texts by their paths, and drags their folder to the console as from a desktop. */
+/** Writes files, given their texts by their paths, and drags their folder to the console. */
 async function dropFolder(page, files) {
   for (const [path, text] of Object.entries(files)) {
     const file = test.info().outputPath(path);

@@ -82,7 +82,9 @@ test("an object store takes a file up to its limit, and gives it back", { tag: "
   });
 });
 
-test("dropped files go into an object store, but not into a sealed one, nor a large one into a link", async ({ page }) => {
+test("dropped files go into an object store, but not into a sealed one, nor a large one into a link", async ({
+  page,
+}) => {
   await open(page, "playground-objects.html");
 
   await test.step("while a file is dragged the stage shows where it can be dropped, and takes it", async () => {

@@ -26,9 +26,10 @@ pub use format::kv_status::describe_kv_status;
 pub use format::looks::{Look, LookOf, Looks};
 pub use format::model::{Item, ItemId, Lesson, LessonStep, Part};
 pub use format::motif::{Colour, Motif};
-pub use format::parse::{parse_snippet, unquoted, without_mark};
+pub use format::parse::parse_snippet;
 pub use format::shown::{ShownNames, with_copies};
 pub use format::size::check_size;
+pub use format::trim::{unquoted, without_mark};
 pub use format::{
     TEMPLATE, captions, chart, condition, controls, course, glossary, identity, index, model, page,
     playground, prose, sentence, status_table, what_if,

@@ -136,8 +136,8 @@ impl Session {
         self.own_files.insert(name.to_owned());
     }
 
-    /// Returns the names of all files that came from the user's disk, even if they were replaced since. Scripts,
-    /// programs and streams can carry their content into any input of the run.
+    /// Returns the names of all files that came from the user's disk, even if they were replaced since.
+    /// Scripts, programs and streams can carry their content into any input of the run.
     pub const fn own_files(&self) -> &BTreeSet<String> {
         &self.own_files
     }

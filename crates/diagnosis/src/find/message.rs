@@ -93,7 +93,7 @@ pub(crate) fn missing(
     Some(fate.map(|fate| MessageCause { stream: StreamRef::from_view(world, view), wanted, fate }))
 }
 
-/// Returns the stream that has copied a message out of a work queue, if no other consumer has had the message.
+/// Returns the stream that has copied a message out of a work queue, if no other consumer has had it.
 fn consuming_copy(world: &World, placement: &Placement) -> Option<StreamRef> {
     let logs = world.consumer_logs(&placement.stream);
     let may_have_delivered = |log: &&ConsumerLog| {

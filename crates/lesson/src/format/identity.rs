@@ -2,7 +2,7 @@
 //! matter, or else its title. These functions also work on a text with errors. `src/js/embed-tick.js` has
 //! the same rule.
 
-use crate::format::parse::{unquoted, without_mark};
+use crate::format::trim::{unquoted, without_mark};
 
 /// The beginning of the [`file`] of a third-party text. No published file has it.
 pub const FOLDER: &str = "third-party/";

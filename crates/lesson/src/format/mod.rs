@@ -27,6 +27,7 @@ pub mod sentence;
 pub(crate) mod shown;
 pub(crate) mod size;
 pub mod status_table;
+pub(crate) mod trim;
 pub mod what_if;
 
 /// The lesson that authors begin with.

@@ -7,6 +7,7 @@ use crate::format::draw::DrawOptions;
 use crate::format::error::{AtLine, Diagnostic, ParseResult, bail, find_named, unknown};
 use crate::format::looks::Looks;
 use crate::format::model::Lesson;
+use crate::format::trim::unquoted;
 use crate::format::{identity, playground};
 use windtunnel_console::parse_bytes;
 use windtunnel_engine::kernel::{LinkSpec, Span};
@@ -346,13 +347,4 @@ fn add_consoles(topology: &mut Topology) {
             topology.clients.push(ClientSpec::new(&name, &cluster.name, Role::Console));
         }
     }
-}
-
-/// Returns a value of the front matter without the quotes in which, as in YAML, it may stand.
-pub fn unquoted(value: &str) -> &str {
-    let inside = |quote: char| {
-        let text = value.strip_prefix(quote)?.strip_suffix(quote)?;
-        (!text.is_empty() && !text.contains(quote)).then_some(text)
-    };
-    inside('"').or_else(|| inside('\'')).unwrap_or(value)
 }

@@ -22,8 +22,8 @@ mod what_if;
 
 use crate::format::error::{Diagnostic, LessonError};
 use crate::format::model::{Lesson, topology_texts};
+use crate::format::trim::without_mark;
 
-pub use front_matter::unquoted;
 pub use snippet::read as parse_snippet;
 
 /// A line and its number.
@@ -44,12 +44,6 @@ impl Lesson {
             LessonError { file: file.to_owned(), errors }
         })
     }
-}
-
-/// Returns a text without a leading U+FEFF. Decoding removes that from a file, but saved work, a host's
-/// message and the clipboard hold texts that others have decoded.
-pub fn without_mark(text: &str) -> &str {
-    text.trim_start_matches('\u{feff}')
 }
 
 fn read(file: &str, text: &str) -> Result<Lesson, Vec<Diagnostic>> {
