@@ -16,7 +16,7 @@ use windtunnel_text::{count, short};
 
 use super::app_settings::describe_changes;
 use super::input::describe_call;
-use super::reply::{describe_ack, error_text};
+use super::reply::{Reply, describe_ack, error_text, kind_of_reply, reply};
 
 /// The number of characters shown of a printed text.
 const MAX_PRINTED_CHARS: usize = 60;
@@ -188,6 +188,7 @@ pub(crate) fn ended(out: CaptionBuilder, outcome: &CallOutcome) -> CaptionBuilde
             match replies.as_slice() {
                 [] => out.text(" gets no reply"),
                 [one] if is_error(one) => error_text(out.fault().text(" gets an error"), one),
+                [one] if matches!(kind_of_reply(one), Reply::Status(_)) => reply(out, one),
                 [_] => out.text(" gets a reply"),
                 _ => out.text(" gets its replies"),
             }

@@ -197,7 +197,8 @@ fn origin_line(names: Names<'_>, feed: &Feed<'_>) -> Option<StatusLine> {
     let mut title = stream_title(names, &origin);
     title.text.insert_str(0, "Origin ");
     let reader = StreamReader::Copy { stream: &copy, source: feed.source };
-    Some(tally_line(title, THE_STREAM, &tally(world, &origin, reader)))
+    // In the inspector of a copy, "the stream" would read as that copy.
+    Some(tally_line(title, "The origin", &tally(world, &origin, reader)))
 }
 
 fn stream_lines(names: Names<'_>, view: &StreamView<'_>) -> Vec<StatusLine> {

@@ -216,18 +216,18 @@ fn a_source_misses_a_message_that_its_origin_stored_twice_removed_once_and_lost(
 fn a_copy_that_has_dropped_a_message_still_misses_it_when_a_mirror_fetches_it_again() {
     let mut script = Script::after(
         r#"nats stream add A --subjects a --defaults
-        cli-eu> nats stream add M --storage memory --mirror '{"name":"A","domain":"us"}' --defaults
-        nats stream add ALL --subjects own --source '{"name":"M","domain":"eu"}' --defaults
-        nats pub -J own first -H Nats-Msg-Id:1
+        nats stream add M --storage memory --mirror A --defaults
+        cli-eu> nats stream add ALL --subjects own --source '{"name":"M","domain":"us"}' --defaults
+        cli-eu> nats pub -J own first -H Nats-Msg-Id:1
         nats pub -J a second -H Nats-Msg-Id:1
         sleep 15"#,
     );
-    assert_eq!(script.payloads("eu", "M"), ["second"]);
+    assert_eq!(script.payloads("us", "M"), ["second"]);
     assert_eq!(script.count(Count::Missed), 1);
-    script.run("fault dark eu\nsleep 1");
+    script.run("fault dark us\nsleep 1");
     assert_eq!(script.count(Count::Missed), 1);
     script.run("fault heal all\nsleep 60");
-    assert_eq!(script.payloads("eu", "M"), ["second"]);
-    assert_eq!(script.payloads("us", "ALL"), ["first"]);
+    assert_eq!(script.payloads("us", "M"), ["second"]);
+    assert_eq!(script.payloads("eu", "ALL"), ["first"]);
     assert_eq!(recount::check(&script.world).payloads(Count::Missed), ["second"]);
 }

@@ -178,12 +178,15 @@ fn describe_pending(world: &World, pending: &Pending) -> Option<Words> {
 
 /// Returns the words for a message that will expire.
 fn expiring(world: &World, stream: &StreamName, seq: u64) -> Option<String> {
-    let message = get(world.stream(stream.cluster, &stream.name)?.best()?.stream, seq)?;
+    let replica = world.stream(stream.cluster, &stream.name)?.best()?.stream;
+    let message = get(replica, seq)?;
+    let is_latest = replica.store().last_of(&message.subject).is_none_or(|it| it.seq == seq);
     Some(match SubjectKind::parse(&message.subject) {
         Some(SubjectKind::Key { key, .. }) if is_tombstone(message) => {
             format!("the marker for {key}")
         }
-        Some(SubjectKind::Key { key, .. }) => format!("the key {key}"),
+        Some(SubjectKind::Key { key, .. }) if is_latest => format!("the key {key}"),
+        Some(SubjectKind::Key { key, .. }) => format!("the old revision {seq} of the key {key}"),
         _ => format!("message {seq} in {}", display_name(&stream.name)),
     })
 }

@@ -288,7 +288,7 @@ impl Sentence<'_> {
     }
 
     fn done_twice(&self, cause: &HarmCause) -> CaptionBuilder {
-        let out = self.passive(&format!("been {}", Count::DoneTwice.state()));
+        let out = self.passive("been processed more than once");
         let because = |count: Count| {
             format!(", because {} {}", self.pick("it was", "they were"), count.state())
         };

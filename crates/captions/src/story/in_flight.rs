@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::{EventId, EventKind, ProcState};
 use windtunnel_engine::nats::Message;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::server::{Frame, GatewayOp, LeafOp};
-use windtunnel_engine::world::{Event, Note};
+use windtunnel_engine::world::{Event, Note, StreamView};
 use windtunnel_model::traffic_class::Class;
 use windtunnel_query::names::SentFrame;
 
@@ -30,6 +30,19 @@ pub(super) fn arrives<'a>(cx: &Context<'a>, sent: EventId) -> Option<Template<'a
     // Nothing follows from it: it has no subscriber, and its publisher expects no reply.
     let is_only_event = cx.step.events().count() == 1;
     if is_only_event && message.reply.is_none() && Class::from_frame(frame) == Class::Publish {
+        let has_subject = |it: &StreamView<'_>| {
+            it.config()
+                .is_some_and(|it| it.subjects.iter().any(|own| matches(own, &message.subject)))
+        };
+        // Such a stream has no leader, or no link carries the subject to it.
+        if cx.names.world().streams().iter().any(has_subject) {
+            return tell!(
+                Topic::NoSubscriber,
+                "No app or stream can be reached on {}, so {} is dropped",
+                Word::Code(&message.subject),
+                Word::The(&message.subject)
+            );
+        }
         return tell!(
             Topic::NoSubscriber,
             "No app subscribes to {}, so {} is dropped",

@@ -59,7 +59,16 @@ pub(crate) fn missing(
             }
             Some(last) => {
                 let marker = Marker::from_message(last)?;
-                Found::in_state(Fate::Marked { revision: last.seq, marker, by: writer_of(last) })
+                // A value that was written after the marker, and has been removed, explains more.
+                let mut later = world.placements(&key).take_while(|it| it.id.seq > last.seq);
+                match later.find(|it| *it.subject == **subject && it.removal.is_some()) {
+                    Some(value) if !may_be_marker(world, value) => removal_of(Some(value)),
+                    _ => Found::in_state(Fate::Marked {
+                        revision: last.seq,
+                        marker,
+                        by: writer_of(last),
+                    }),
+                }
             }
             None if let Some(pattern) = pattern_for_any_bucket(subject)
                 && let Some((other, _)) =

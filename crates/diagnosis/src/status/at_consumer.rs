@@ -245,7 +245,10 @@ impl AtConsumer<'_> {
                 ));
             }
             if deliveries.end.is_none() {
-                if is_deleted && log.config.ack_policy != AckPolicy::None {
+                if is_deleted
+                    && log.config.ack_policy != AckPolicy::None
+                    && deliveries.given_up_at.is_none()
+                {
                     return Some(format!(
                         "The earlier consumer {name} also delivered it. {DELETED_BEFORE_ACK}"
                     ));

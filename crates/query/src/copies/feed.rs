@@ -398,7 +398,13 @@ impl<'a> Feed<'a> {
         let origin = self.origin_content(streams);
         let (Some(copy), Some(origin)) = (copy, origin) else { return Vec::new() };
         let newest = stream_content::newest(copy.stream).take(MAX_COMPARED);
-        newest.filter(|message| self.is_gone(origin, message)).collect()
+        // A later origin can have another message under the sequence. A counter stores its own total.
+        let is_replaced = |message: &StoredMessage| {
+            let present = self.origin_seq(message).and_then(|seq| stream_content::get(origin, seq));
+            !copy.stream.config().allow_msg_counter
+                && present.is_some_and(|it| it.payload != message.payload)
+        };
+        newest.filter(|message| self.is_gone(origin, message) || is_replaced(message)).collect()
     }
 }
 

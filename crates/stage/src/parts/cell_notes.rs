@@ -30,14 +30,16 @@ pub(super) fn deliveries(cx: StageContext<'_>, owner: &StreamView<'_>) -> BTreeM
     {
         let log = cx.world().consumer_log(&consumer.key());
         for (seq, times) in consumer.best().iter().flat_map(|best| best.consumer.redelivered()) {
-            // The consumer reports at most its `max_deliver`, which may have been lowered since.
+            // What the consumer reports follows its `max_deliver`, which may have been changed since.
             let logged = log.and_then(|log| log.deliveries_from(seq).next());
             let times = match logged {
-                Some((id, deliveries)) if id.seq == seq => deliveries.count.max(times),
+                Some((id, deliveries)) if id.seq == seq => deliveries.count,
                 _ => times,
             };
-            let known = max_by_seq.entry(seq).or_insert(times);
-            *known = times.max(*known);
+            if times > 1 {
+                let known = max_by_seq.entry(seq).or_insert(times);
+                *known = times.max(*known);
+            }
         }
     }
     max_by_seq

@@ -267,9 +267,9 @@ impl Count {
                 label: "Processed twice",
                 state: "processed twice",
                 meaning: "The workers of one consumer, or of its successor with the same name, processed \
-                    the message twice. They sent two acks, or a built-in worker crashed after processing \
-                    it but before sending the ack. Replaying an acknowledged message after you delete \
-                    the consumer does not count.",
+                    the message at least twice. They sent two acks, or a built-in worker crashed after \
+                    processing it but before sending the ack. Replaying an acknowledged message after you \
+                    delete the consumer does not count.",
                 moment: |message| Some(message.second_finish()?.1.moment),
             },
             Self::GivenUp => Row {
