@@ -1,4 +1,4 @@
-//! What stays the same from one version of a package to the next. A platform keeps its records under the
+//! The parts of a package that stay the same in every version. A platform keeps its records under the
 //! identifiers in the manifest, so the first version fixes them.
 //!
 //! The first version has the identifiers that Windtunnel 2.2 gave to the same lessons. So it can replace such

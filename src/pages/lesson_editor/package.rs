@@ -60,7 +60,7 @@ pub(in crate::pages) fn PackageForm(
             });
             return form;
         }
-        let open = drafts.first().filter(|_| is_for_draft);
+        let open = if is_for_draft { drafts.first() } else { None };
         let file = open.map(|draft| identity::file(&draft.text));
         let packages = choice.packages.read();
         let has_open = |it: &&Package| it.lessons.iter().any(|it| Some(&it.file) == file.as_ref());
@@ -129,7 +129,8 @@ impl FormState {
         let drafts = untrack(|| self.store.all());
         self.choice.form.set(Some(match package {
             Some(package) => Form::replacing(package, &drafts),
-            None => Form::new(drafts.first().filter(|_| self.is_for_draft)),
+            None if self.is_for_draft => Form::new(drafts.first()),
+            None => Form::new(None),
         }));
     }
 

@@ -171,3 +171,29 @@ fn a_late_copy_is_not_taken_for_the_message_that_has_reused_its_sequence() {
     assert_eq!(recount.payloads(Count::LostButCopied), ["early"]);
     assert_eq!(recount.payloads(Count::Missed), ["late"]);
 }
+
+#[test]
+fn a_plain_publish_that_a_stream_stores_and_also_copies_from_another_region_is_stored_twice() {
+    let script = Script::after(
+        r#"cli-eu> nats stream add T --subjects t --defaults
+        nats stream add C --subjects t --source '{"name":"T","domain":"eu"}' --defaults
+        sleep 2
+        cli-eu> nats pub t one
+        sleep 10"#,
+    );
+    assert_eq!(script.payloads("us", "C"), ["one", "one"]);
+    assert_eq!((script.count(Count::Published), script.count(Count::StoredTwice)), (1, 1));
+}
+
+#[test]
+fn a_nak_of_the_last_delivery_gives_a_message_up_without_another_pull() {
+    let script = Script::after(
+        "nats stream add Q --subjects q --retention work --defaults
+        nats consumer add Q c --pull --max-deliver 1 --defaults
+        nats pub -J q 'm{{Count}}' --count 2
+        nats consumer next Q c --nak --count 2
+        sleep 1",
+    );
+    assert_eq!(script.payloads("us", "Q"), ["m1", "m2"]);
+    assert_eq!(script.count(Count::GivenUp), 2);
+}

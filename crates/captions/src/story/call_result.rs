@@ -327,6 +327,14 @@ fn bucket_result<'a>(
                 Word::Spelled(entries.len() as u64)
             ),
         },
+        Err(kv::KvError::KeyNotFound) if let Some(revision) = op.revision => {
+            tell!(
+                Topic::NoValue,
+                "{me} finds no value for {} at revision {}",
+                key,
+                Word::Number(revision)
+            )
+        }
         Err(kv::KvError::KeyNotFound) => tell!(Topic::NoValue, "{me} finds no value for {}", key),
         _ => None,
     }

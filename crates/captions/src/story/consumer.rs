@@ -60,11 +60,6 @@ pub(super) fn consumer<'a>(
             "The ack for {} arrives after the ack wait but still counts",
             task(*seq)
         ),
-        ConsumerNote::GaveUp { seq, .. } => tell!(
-            Topic::GivenUp,
-            "The consumer gives up on {}, but the stream keeps it",
-            task(*seq)
-        ),
         ConsumerNote::Stalled { .. } => {
             let hold = Hold::MaxAckPending(config?.max_ack_pending.unsigned_abs());
             tell!(Topic::MaxAckPending, "The consumer {} {}", name, Word::WhyHeld(hold))

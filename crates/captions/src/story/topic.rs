@@ -111,7 +111,6 @@ topics! {
     ForeignAck => fault(98, Fixed("wrong ack")),
     StreamLost => fault(97, Fixed("stream lost")),
     StoredAfterAll => normal(97, Fixed("stored after all")),
-    GivenUp => fault(96, Fixed("max deliver")),
     EndlessLoop => fault(96, Fixed("endless loop")),
     SeveralCrash => fault(95, Fixed("crash")),
     ClusterCrashes => fault(95, Fixed("all crash")),

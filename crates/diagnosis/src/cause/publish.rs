@@ -131,7 +131,7 @@ impl PublishCause {
                 if matches!(BucketKind::from_stream_name(&stream.name), Some(BucketKind::Store(_))) =>
             {
                 says(format!(
-                    "{} rejected the message: {}. A put removes an object's old version only at its \
+                    "{} rejected the message: {}. A put removes the old version's chunks only at its \
                      end, so both versions must fit.",
                     stream.capitalized(),
                     refusal::full(*limit),

@@ -63,7 +63,7 @@ fn reused_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
     // The badge counts all lost messages, so a smaller number must say that it is a part.
     let heading = match sequences.lost_count() {
         all if all == lost => format!("{} lost", grouped(lost)),
-        all => format!("{} of {} lost", grouped(lost), grouped(all)),
+        all => format!("{} of the {} lost", grouped(lost), grouped(all)),
     };
     let is_too_wide = lost < sequences.lost_count() && style.width(&heading) + 4.0 > rect.w;
     let mut lines = vec![if is_too_wide { "some lost".to_owned() } else { heading }];

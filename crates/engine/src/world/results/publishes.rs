@@ -293,13 +293,17 @@ impl Publishes {
             self.attempts_with(&correlation)
                 .filter(|(_, attempt)| attempt.stored_in.as_ref() != Some(stream))
         };
+        let is_plain = matches!(correlation, Correlation::Payload(_));
+        // Equal plain publishes cannot be told apart, so one that no stream has stored comes first.
+        let new = if is_plain { unstored().find(|(_, it)| it.stored_in.is_none()) } else { None };
+        let found = new.or_else(|| unstored().find(|(_, attempt)| attempt.payload == payload));
         // A counter stores its total instead of the payload.
-        let found = unstored().find(|(_, attempt)| attempt.payload == payload);
         let key = found.or_else(|| unstored().next())?.0.clone();
         let attempt = self.attempts.get_mut(&key)?;
-        attempt.stored_in = Some(stream.clone());
+        let is_first = attempt.stored_in.replace(stream.clone()).is_none();
         let id = attempt.message;
-        if matches!(correlation, Correlation::Payload(_)) {
+        // No ack ends a plain publish, but a stream of another region may still store it.
+        if is_plain && !(attempt.is_shared && is_first) {
             self.attempts.remove(&key);
         }
         id

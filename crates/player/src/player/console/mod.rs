@@ -88,7 +88,7 @@ pub(super) fn transcript(
     let actions = timeline.inputs().iter().filter(|logged| !logged.input.is_reply());
     let positions: Vec<u64> = actions.map(|logged| logged.position).collect();
     let first_reply = timeline.inputs().iter().position(|logged| logged.input.is_reply());
-    let kept = first_reply.filter(|_| has_only_code).unwrap_or(positions.len());
+    let kept = if has_only_code && let Some(first) = first_reply { first } else { positions.len() };
 
     let to_run: Vec<&str> = terminal.commands_to_run().chain(runner.waiting_texts()).collect();
     let remark = (!to_run.is_empty()).then(|| TranscriptEntry {

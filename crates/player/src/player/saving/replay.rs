@@ -101,7 +101,7 @@ impl<'a> Replay<'a> {
                     has_moved |= logged.position != position;
                     replies_fit &= is_awaited(&logged.input, playback.world());
                     let is_action = !logged.input.is_reply();
-                    let press = run.presses.get(&actions).filter(|_| is_action);
+                    let press = if is_action { run.presses.get(&actions) } else { None };
                     actions += usize::from(is_action);
                     apply(playback, &logged, press.map(String::as_str));
                 }

@@ -71,7 +71,7 @@ pub struct EntryWrite {
     pub work: SavedWork,
 }
 
-/// What to do with an [`EntryWrite`].
+/// The decision on an [`EntryWrite`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Placement {
     /// Store it under this key.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::client::{self, Answer};
 use crate::jetstream::consumer::DeliveryKind;
 use crate::jetstream::store::StoredId;
-use crate::kernel::{EventId, ProcId, Time};
+use crate::kernel::{EventId, ProcId, Span, Time};
 use crate::server::{self, ConsumerNote};
 use crate::world::results::request::MAX_CAUSES;
 use crate::world::results::work::{AckState, Finish, GiveUp};
@@ -51,10 +51,12 @@ impl Record {
     }
 
     /// Reads a note about a consumer, in case it gives a message up. The server does so only when the next
-    /// delivery is due, but it is certain at the end of the last ack wait.
+    /// delivery is due, but it is certain at the end of the last ack wait, or at a NAK of the last delivery.
     pub(super) fn read_give_up(&mut self, world: &World, key: &ConsumerKey, note: &ConsumerNote) {
-        let (ConsumerNote::GaveUp { seq, .. } | ConsumerNote::AckWaitOver { seq }) = *note else {
-            return;
+        let seq = match *note {
+            ConsumerNote::GaveUp { seq, .. } | ConsumerNote::AckWaitOver { seq } => seq,
+            ConsumerNote::Nak { seq, delay, .. } if delay == Span::ZERO => seq,
+            _ => return,
         };
         let Some(log) = self.consumer_logs.get(key) else { return };
         let Some((id, message)) = self.placements.latest(&key.stream, seq, Time::MAX) else {

@@ -290,8 +290,10 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     let mut other = Page::with_player(open_link(link.clone()));
     assert!(link.is_reproduced_by(other.player.world()));
     assert_eq!((other.program().fragments.len(), &*other.printed()), (2, ""));
-    let saved = page.player.save(Limits::SAVED);
-    saved.encode_within(Limits::SAVED).unwrap();
+    assert!(!page.player.save(Limits::SAVED).has_only_code, "saved work has more room than a link");
+    let exceeded = Limits { bytes: 8_000_000, ..Limits::SAVED };
+    let saved = page.player.save(exceeded);
+    saved.encode_within(exceeded).unwrap();
     for player in
         [&mut other.player, &mut Player::open(SessionSource::from_saved(saved, None)).unwrap()]
     {
