@@ -197,3 +197,16 @@ fn a_nak_of_the_last_delivery_gives_a_message_up_without_another_pull() {
     assert_eq!(script.payloads("us", "Q"), ["m1", "m2"]);
     assert_eq!(script.count(Count::GivenUp), 2);
 }
+
+#[test]
+fn the_create_of_a_deleted_key_is_not_rejected_although_its_first_try_is() {
+    let script = Script::after(
+        "nats kv add L
+        nats kv create L lock a
+        nats kv del L lock -f
+        nats kv create L lock b",
+    );
+    let results = script.world.results();
+    assert!(results.entries(Count::Acknowledged).any(|it| it.message.tries == 2));
+    assert_eq!([Count::Published, Count::Rejected].map(|it| script.count(it)), [3, 0]);
+}

@@ -9,7 +9,7 @@ use crate::jetstream::cow::CowMap;
 use crate::jetstream::stream::{MSG_ID, parse_fast_batch_reply};
 use crate::kernel::{EventId, ProcId, ProcState, Span, Time};
 use crate::nats::api::PubAck;
-use crate::nats::{Message, NO_RESPONDERS, Subject};
+use crate::nats::{LAST_SUBJECT_SEQUENCE, Message, NO_RESPONDERS, Subject};
 use crate::world::{Event, World};
 
 use super::failovers::Failovers;
@@ -54,6 +54,8 @@ struct Attempt {
     payload: u64,
     /// The digest of its subject, headers and payload together.
     content: u64,
+    /// The digest of a [`conditional_put`], if it creates its key.
+    create: Option<u64>,
     /// The digest of its batch's ID.
     batch: Option<u64>,
     /// True while the client waits for an answer.
@@ -116,6 +118,16 @@ impl Correlation {
 fn content_digest(message: &Message, payload: u64) -> u64 {
     let headers = message.headers.as_ref().map_or(&[][..], |headers| headers.block());
     digest(&[message.subject.as_bytes(), headers, &payload.to_le_bytes()])
+}
+
+/// Returns the revision that a conditional put of a key expects, and a digest that ignores the revision.
+/// The create of a deleted key is rejected at first, and its client tries again with the marker's revision.
+fn conditional_put(message: &Message, payload: u64) -> Option<(u64, u64)> {
+    let revision = message.header(LAST_SUBJECT_SEQUENCE)?.parse().ok()?;
+    let is_put = message.subject.starts_with("$KV.") && message.header("KV-Operation").is_none();
+    is_put.then(|| {
+        (revision, digest(&[message.subject.as_bytes(), b"create", &payload.to_le_bytes()]))
+    })
 }
 
 /// Returns whether a frozen server or a blocked link may hold frames back.
@@ -191,6 +203,7 @@ impl Publishes {
             msg_id: message.header(MSG_ID).map(Arc::from),
             payload,
             content: content_digest(message, payload),
+            create: conditional_put(message, payload).filter(|it| it.0 == 0).map(|it| it.1),
             batch: batch.map(|id| digest(&[id.as_bytes(), &client.0.to_le_bytes()])),
             is_awaited: message.reply.is_some() && !no_ack && (batch.is_none() || commit.is_some()),
             has_own_timeout: own_timeout.is_some(),
@@ -241,7 +254,12 @@ impl Publishes {
         let known = if is_duplicate {
             last.as_ref().and_then(|last| last.message)
         } else {
-            let failed = self.failed.remove(&(attempt.client, attempt.content));
+            let failed = self.failed.remove(&(attempt.client, attempt.content)).or_else(|| {
+                // A new create ends the earlier one, which a later update must not pass for.
+                let (revision, create) = conditional_put(message, attempt.payload)?;
+                let rejected = self.failed.remove(&(attempt.client, create));
+                if revision == 0 { None } else { rejected }
+            });
             self.ids.find(messages, failovers, stream, message).or(failed)
         };
         let id = match known.filter(|id| messages.get(*id).is_some()) {
@@ -387,6 +405,9 @@ impl Publishes {
             let outcome = PublishOutcome::Rejected((*error.description).into());
             for id in ids {
                 messages.update(id, |message| message.add_outcome(outcome.clone(), moment));
+                if let Some(create) = attempt.create {
+                    self.failed.insert((client, create), id);
+                }
             }
             return None;
         }
