@@ -3,9 +3,7 @@
 use std::ops::Range;
 
 use windtunnel_engine::kernel::Span;
-use windtunnel_engine::world::faults::{
-    CRASH, FaultKind, FaultTarget, LAME_DUCK, LOSE_ACK, LOSE_DISK, PAUSE, POWER_CUT, STOP, WIN,
-};
+use windtunnel_engine::world::faults::{CRASH, FAULTS, FaultTarget, PAUSE, WIN, WayDown};
 use windtunnel_engine::world::{Cluster, Fault, Input, Topology};
 
 use super::kind::{ChangeKind, Scope, Visitor, Wording};
@@ -56,8 +54,8 @@ pub static FREEZE: ChangeKind = ChangeKind {
 pub static FAULT_KIND: ChangeKind = ChangeKind {
     name: "fault_kind",
     title: "Kind of failure",
-    value_type: ValueType::Choice(&["crash", "shutdown", "power cut", "disk loss"]),
-    ready: &["crash", "shutdown", "power cut", "disk loss"],
+    value_type: ValueType::Choice(&WAY_DOWN_NAMES),
+    ready: &WAY_DOWN_NAMES,
     label: Wording::Text("with a {} instead"),
     question: Wording::Text("{thing} had been a {}"),
     note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
@@ -101,6 +99,32 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     note: "This change does not restart that server.",
     scope: Scope::Run { thing: Thing::Fault, visit: crash_server_too },
 };
+
+/// The names of the ways in which a server goes down, each at its [`WayDown::index`]. A constant expression
+/// has no iterators, but it lets the compiler refuse an index that is taken or leaves a gap.
+static WAY_DOWN_NAMES: [&str; count_ways_down()] = {
+    let mut names = [""; count_ways_down()];
+    let mut kinds = FAULTS.as_slice();
+    while let [kind, other_kinds @ ..] = kinds {
+        let mut ways = kind.experiments.ways_down;
+        while let [way, other_ways @ ..] = ways {
+            assert!(names[way.index].is_empty(), "two ways down have the same index");
+            names[way.index] = way.name;
+            ways = other_ways;
+        }
+        kinds = other_kinds;
+    }
+    names
+};
+
+const fn count_ways_down() -> usize {
+    let (mut kinds, mut count) = (FAULTS.as_slice(), 0);
+    while let [kind, others @ ..] = kinds {
+        count += kind.experiments.ways_down.len();
+        kinds = others;
+    }
+    count
+}
 
 /// The victims, in the order of [`FAULT_VICTIM`]'s words. The leader comes last, because it is needed to find
 /// a follower.
@@ -151,9 +175,7 @@ fn leave_out(plan: &mut Plan, visitor: &mut Visitor<'_>) {
 }
 
 fn set_length(plan: &mut Plan, visitor: &mut Visitor<'_>) {
-    let lasts =
-        |fault: &Fault| [&CRASH, &POWER_CUT, &PAUSE].contains(&fault.kind) || breaks_links(fault);
-    if let Some((actions, nanos)) = visit_if(plan, visitor, lasts) {
+    if let Some((actions, nanos)) = visit_if(plan, visitor, |it| it.kind.experiments.has_length) {
         plan.timed_fault = Some(TimedFault { actions, length: Span(nanos) });
     }
 }
@@ -165,14 +187,16 @@ fn freeze(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     }
 }
 
-/// Returns the ways in which a server goes down, in the order of [`FAULT_KIND`]'s words.
-fn ways_down() -> [Fault; 4] {
-    let plain = |kind: &'static FaultKind| kind.fault(Vec::new(), Fault::NO_VALUE);
-    [plain(&CRASH), plain(&STOP), plain(&POWER_CUT), CRASH.fault(Vec::new(), LOSE_DISK)]
+/// Returns a fault without a target that takes a server down in the way with this index.
+fn fault_of_way_down(index: u64) -> Option<Fault> {
+    FAULTS.iter().find_map(|kind| {
+        let way = kind.experiments.ways_down.iter().find(|way| way.index as u64 == index)?;
+        Some(kind.fault(Vec::new(), way.value))
+    })
 }
 
-fn way_down(fault: &Fault) -> Option<usize> {
-    ways_down().iter().position(|way| way.kind == fault.kind && way.value == fault.value)
+fn way_down(fault: &Fault) -> Option<&'static WayDown> {
+    fault.kind.experiments.ways_down.iter().find(|way| way.value == fault.value)
 }
 
 /// Returns the cluster whose servers a fault hits; none if it hits an app.
@@ -185,12 +209,12 @@ fn set_kind(plan: &mut Plan, visitor: &mut Visitor<'_>) {
     let current = |input: &Input| {
         let Input::Fault(fault) = input else { return None };
         hit_cluster(&plan.topology, fault)?;
-        Some(Value::Number(way_down(fault)? as u64))
+        Some(Value::Number(way_down(fault)?.index as u64))
     };
     if let Some((actions, index)) = visit(plan, visitor, current)
-        && let Some(way) = ways_down().get(index as usize)
+        && let Some(model) = fault_of_way_down(index)
     {
-        replace(plan, actions, way);
+        replace(plan, actions, &model);
     }
 }
 
@@ -294,21 +318,16 @@ pub(super) fn noun_phrase(inputs: &[Option<&Input>]) -> Option<String> {
     let [Some(Input::Fault(fault)), others @ ..] = inputs else { return quoted() };
     let name = fault.target_name();
     let victim = if others.is_empty() { name } else { name.split('/').next()? };
-    let noun = match fault.kind {
-        kind if *kind == CRASH && fault.value == LOSE_DISK => "the disk loss of",
-        kind if *kind == CRASH => "the crash of",
-        kind if *kind == POWER_CUT => "the power cut in",
-        kind if *kind == STOP => "the shutdown of",
-        kind if *kind == LAME_DUCK => "the graceful shutdown of",
-        kind if *kind == PAUSE => "the pause of",
-        kind if *kind == LOSE_ACK => "the lost ack of",
-        kind if kind.target == FaultTarget::Sides => return Some("the network split".to_owned()),
-        _ if breaks_links(fault) => {
-            return Some(format!("the cut between {}", fault.at.join(" and ")));
-        }
-        _ => return quoted(),
-    };
-    Some(format!("{noun} {victim}"))
+    if let Some(noun) = way_down(fault).map(|way| way.noun).or(fault.kind.experiments.noun) {
+        return Some(format!("{noun} {victim}"));
+    }
+    if fault.kind.target == FaultTarget::Sides {
+        return Some("the network split".to_owned());
+    }
+    if breaks_links(fault) {
+        return Some(format!("the cut between {}", fault.at.join(" and ")));
+    }
+    quoted()
 }
 
 /// Returns the number of inputs at the front, if they give each server of a cluster the same fault as the

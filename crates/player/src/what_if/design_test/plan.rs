@@ -1,7 +1,7 @@
 //! The faults that a design is tested with.
 
 use windtunnel_engine::kernel::ProcId;
-use windtunnel_engine::world::faults::{CRASH, CUT, POWER_CUT};
+use windtunnel_engine::world::faults::{DesignTestRows, DesignTestTargets, FAULTS, FaultKind};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_text::list;
 
@@ -18,35 +18,58 @@ pub(super) struct Scenario {
     pub(super) fault: Option<Input>,
 }
 
-/// Returns a run without a fault, and the loss of each region, each link and each leader, and a power cut in
-/// each region.
+/// Returns a run without a fault, and the runs that the rows of the faults ask for.
 pub(super) fn scenarios(world: &World) -> Vec<Scenario> {
-    let topology = world.topology();
-    let scenario = |label, fault| Scenario { label, detail: None, fault: Some(fault) };
+    let mut groups = Vec::new();
+    for kind in FAULTS {
+        groups.extend(kind.experiments.design_tests.iter().map(|rows| (kind, rows)));
+    }
+    groups.sort_by_key(|(_, rows)| rows.rank);
     let mut all = vec![Scenario { label: "No fault".to_owned(), detail: None, fault: None }];
-    for region in topology.clusters.iter().map(|it| &it.name) {
-        all.push(scenario(format!("{region} goes down"), CRASH.at(region)));
+    for (kind, rows) in groups {
+        all.extend(scenarios_of_fault(world, kind, rows));
     }
-    for link in &topology.links {
-        let label = format!("The link {} – {} is cut", link.from, link.to);
-        all.push(scenario(label, CUT.between(&link.from, &link.to)));
-    }
-    // The loss of a region's only server has a row already.
-    for (region, _) in topology.clusters_with_ids().filter(|(_, it)| it.servers.len() > 1) {
-        for server in world.processes_of(region) {
-            let led = led_by(world, server);
-            if !led.is_empty() {
-                let name = world.name(server);
-                let detail = Some(format!("Leads {}", list(&led)));
-                all.push(Scenario {
-                    detail,
-                    ..scenario(format!("{name} goes down"), CRASH.at(name))
-                });
+    all
+}
+
+/// Returns a run with this fault for each of the targets that `rows` names.
+fn scenarios_of_fault(
+    world: &World,
+    kind: &'static FaultKind,
+    rows: &DesignTestRows,
+) -> Vec<Scenario> {
+    let topology = world.topology();
+    let mut all = Vec::new();
+    let mut add = |target: &str, detail, fault| {
+        all.push(Scenario { label: rows.label.replace("{}", target), detail, fault: Some(fault) });
+    };
+    match rows.targets {
+        DesignTestTargets::Regions => {
+            for region in &topology.clusters {
+                add(&region.name, None, kind.at(&region.name));
             }
         }
-    }
-    for region in topology.clusters.iter().map(|it| &it.name) {
-        all.push(scenario(format!("{region} loses power"), POWER_CUT.at(region)));
+        DesignTestTargets::Links => {
+            for link in &topology.links {
+                add(
+                    &format!("{} – {}", link.from, link.to),
+                    None,
+                    kind.between(&link.from, &link.to),
+                );
+            }
+        }
+        DesignTestTargets::Leaders => {
+            // The loss of a region's only server has a row already.
+            for (region, _) in topology.clusters_with_ids().filter(|(_, it)| it.servers.len() > 1) {
+                for server in world.processes_of(region) {
+                    let led = led_by(world, server);
+                    if !led.is_empty() {
+                        let name = world.name(server);
+                        add(name, Some(format!("Leads {}", list(&led))), kind.at(name));
+                    }
+                }
+            }
+        }
     }
     all
 }

@@ -1,7 +1,8 @@
 //! A link is blocked in both directions: nothing passes, and neither end notices.
 
 use super::{
-    Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, PARTITION, link, partition,
+    Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, PARTITION, link,
+    partition,
 };
 
 /// A link is blocked in both directions. In share links it is a partition.
@@ -30,6 +31,7 @@ pub static BLACK_HOLE: FaultKind = FaultKind {
         PARTITION.tag,
         FaultTarget::Link,
         "Silently drop everything between two endpoints",
+        Experiments::WITH_LENGTH,
         |world, fault| {
             let is_silent = true;
             partition::separate(world, fault, is_silent)

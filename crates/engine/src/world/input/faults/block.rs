@@ -2,7 +2,7 @@
 
 use crate::world::input::apply::for_each_link;
 
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, link};
+use super::{Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, link};
 
 /// A link is blocked in one direction.
 pub static BLOCK: FaultKind = FaultKind {
@@ -28,6 +28,7 @@ pub static BLOCK: FaultKind = FaultKind {
         "block",
         FaultTarget::Direction,
         "Silently drop everything in one direction",
+        Experiments::WITH_LENGTH,
         |world, fault| {
             for_each_link(world, fault.target_name(), fault.second_end(), |world, from, to| {
                 world.sim.block(from, to)

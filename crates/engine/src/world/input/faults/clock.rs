@@ -5,8 +5,8 @@ use crate::server::Condition;
 use crate::world::{InputError, World, limits};
 
 use super::{
-    Example, Fault, FaultIcon, FaultKind, FaultOption, FaultTarget, Levels, MachineCondition,
-    ValueKind, machine,
+    Example, Experiments, Fault, FaultIcon, FaultKind, FaultOption, FaultTarget, Levels,
+    MachineCondition, ValueKind, machine,
 };
 
 /// One second, in nanoseconds.
@@ -64,6 +64,7 @@ pub static CLOCK: FaultKind = FaultKind {
         "clock",
         FaultTarget::Machine,
         "Put a server's clock forward or back",
+        Experiments::NONE,
         machine::apply,
     )
 };

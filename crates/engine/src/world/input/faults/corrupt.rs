@@ -12,7 +12,8 @@ use crate::world::input::apply::last_event;
 use crate::world::{InputError, NodeInput, World};
 
 use super::{
-    Example, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, MachineCondition, ValueKind,
+    Example, Experiments, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget,
+    MachineCondition, ValueKind,
 };
 
 /// A stored message is damaged.
@@ -81,7 +82,7 @@ const fn corrupt(
             value: |_| None,
             read: |server| i64::from(is_damaged(server)),
         }),
-        ..FaultKind::new(name, tag, FaultTarget::SingleServer, help, apply)
+        ..FaultKind::new(name, tag, FaultTarget::SingleServer, help, Experiments::NONE, apply)
     }
 }
 

@@ -6,8 +6,8 @@ use crate::world::{Input, InputError, World};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
 use super::{
-    Example, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultOption, FaultTarget, MenuEntry,
-    ValueKind,
+    DesignTestRows, DesignTestTargets, Example, Experiments, Fault, FaultIcon, FaultKind,
+    FaultMenuTarget, FaultOption, FaultTarget, MenuEntry, ValueKind, WayDown,
 };
 
 /// A process dies without warning.
@@ -45,7 +45,26 @@ pub static CRASH: FaultKind = FaultKind {
             state: "us-east/n1 is down",
         },
     ],
-    ..FaultKind::new("crash", "crash", FaultTarget::Process, "Kill a server or an app", apply)
+    ..FaultKind::new(
+        "crash",
+        "crash",
+        FaultTarget::Process,
+        "Kill a server or an app",
+        EXPERIMENTS,
+        apply,
+    )
+};
+
+const EXPERIMENTS: Experiments = Experiments {
+    ways_down: &[
+        WayDown { index: 0, name: "crash", noun: "the crash of", value: Fault::NO_VALUE },
+        WayDown { index: 3, name: "disk loss", noun: "the disk loss of", value: LOSE_DISK },
+    ],
+    design_tests: &[
+        DesignTestRows { rank: 1, targets: DesignTestTargets::Regions, label: "{} goes down" },
+        DesignTestRows { rank: 3, targets: DesignTestTargets::Leaders, label: "{} goes down" },
+    ],
+    ..Experiments::WITH_LENGTH
 };
 
 /// The value of a crash with which the disk is lost.

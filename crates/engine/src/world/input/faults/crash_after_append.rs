@@ -5,7 +5,7 @@ use crate::kernel::OneShotFault;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
+use super::{Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
 
 /// A leader dies after it appends its next message, before it replies.
 pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
@@ -30,6 +30,7 @@ pub static CRASH_AFTER_APPEND: FaultKind = FaultKind {
         "crash_after_append",
         FaultTarget::Server,
         "Kill a leader after it appends the next message, before it replies",
+        Experiments::NONE,
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {
                 world.sim.set_one_shot(process, OneShotFault::Crash)

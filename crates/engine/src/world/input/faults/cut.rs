@@ -2,7 +2,10 @@
 
 use crate::world::input::apply::for_each_link;
 
-use super::{Example, FaultIcon, FaultKind, FaultTarget, link};
+use super::{
+    DesignTestRows, DesignTestTargets, Example, Experiments, FaultIcon, FaultKind, FaultTarget,
+    link,
+};
 
 /// A link is cut.
 pub static CUT: FaultKind = FaultKind {
@@ -21,10 +24,20 @@ pub static CUT: FaultKind = FaultKind {
         "cut",
         FaultTarget::Link,
         "Cut a link: its connections are closed",
+        EXPERIMENTS,
         |world, fault| {
             for_each_link(world, fault.target_name(), fault.second_end(), |world, a, b| {
                 world.sim.cut(a, b)
             })
         },
     )
+};
+
+const EXPERIMENTS: Experiments = Experiments {
+    design_tests: &[DesignTestRows {
+        rank: 2,
+        targets: DesignTestTargets::Links,
+        label: "The link {} is cut",
+    }],
+    ..Experiments::WITH_LENGTH
 };

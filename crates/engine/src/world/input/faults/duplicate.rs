@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
+use super::{Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
 
 /// An app sends its next message twice.
 pub static DUPLICATE: FaultKind = FaultKind {
@@ -22,6 +22,7 @@ pub static DUPLICATE: FaultKind = FaultKind {
         "duplicate",
         FaultTarget::App,
         "Make an app send its next message twice",
+        Experiments::NONE,
         |world, fault| one_shot::apply(world, fault, OneShotFault::Twice),
     )
 };

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::kernel::{EventId, Span};
 use crate::world::{Input, InputError, World};
 
-use super::{Fault, FaultTarget, MachineCondition};
+use super::{Experiments, Fault, FaultTarget, MachineCondition};
 
 /// A kind of fault: an entry of the table.
 pub struct FaultKind {
@@ -34,6 +34,8 @@ pub struct FaultKind {
     pub badge: &'static str,
     /// The menus that offer it.
     pub menu_entries: &'static [MenuEntry],
+    /// Its part in what-ifs and in the test of a design.
+    pub experiments: Experiments,
     /// Examples for tests, in the test world `one-order`.
     pub examples: &'static [Example],
     /// Its getter and setter, if it is a condition of a server's machine.
@@ -185,6 +187,7 @@ impl FaultKind {
         tag: &'static str,
         target: FaultTarget,
         help: &'static str,
+        experiments: Experiments,
         apply: fn(&mut World, &Fault) -> Result<EventId, InputError>,
     ) -> Self {
         Self {
@@ -200,6 +203,7 @@ impl FaultKind {
             healed: "",
             badge: "",
             menu_entries: &[],
+            experiments,
             examples: &[],
             machine: None,
             limit: |_, _| Ok(()),

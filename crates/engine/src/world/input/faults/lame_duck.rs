@@ -4,7 +4,7 @@ use crate::world::input::apply::for_each_process;
 use crate::world::{Input, NodeInput};
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget};
+use super::{Example, Experiments, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget};
 
 /// A server enters lame duck mode.
 pub static LAME_DUCK: FaultKind = FaultKind {
@@ -34,6 +34,7 @@ pub static LAME_DUCK: FaultKind = FaultKind {
         "lame_duck",
         FaultTarget::Server,
         "Shut a server down slowly, as SIGUSR2 does: its clients are warned first",
+        Experiments { noun: Some("the graceful shutdown of"), ..Experiments::NONE },
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {
                 world.sim.input(process, NodeInput::LameDuck)

@@ -2,7 +2,7 @@
 
 use crate::kernel::OneShotFault;
 
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
+use super::{Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, one_shot};
 
 /// The next acknowledgement to or from an app gets lost.
 pub static LOSE_ACK: FaultKind = FaultKind {
@@ -25,6 +25,7 @@ pub static LOSE_ACK: FaultKind = FaultKind {
         "lose_ack",
         FaultTarget::App,
         "Drop the next ack to or from an app",
+        Experiments { noun: Some("the lost ack of"), ..Experiments::NONE },
         |world, fault| one_shot::apply(world, fault, OneShotFault::Lose),
     )
 };

@@ -14,6 +14,7 @@ mod crash_after_append;
 mod cut;
 mod duplicate;
 mod election;
+mod experiments;
 mod json;
 mod kind;
 mod lame_duck;
@@ -47,6 +48,7 @@ pub use crash::{CRASH, LOSE_DISK};
 pub use crash_after_append::CRASH_AFTER_APPEND;
 pub use cut::CUT;
 pub use duplicate::DUPLICATE;
+pub use experiments::{DesignTestRows, DesignTestTargets, Experiments, WayDown};
 pub use kind::{
     Example, FaultIcon, FaultKind, FaultMenuTarget, FaultOption, Levels, MenuEntry, ValueKind,
 };

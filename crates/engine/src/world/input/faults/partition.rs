@@ -6,7 +6,8 @@ use crate::world::input::apply::last_event;
 use crate::world::{InputError, World};
 
 use super::{
-    BLACK_HOLE, Example, Fault, FaultIcon, FaultKind, FaultOption, FaultTarget, ValueKind, link,
+    BLACK_HOLE, Example, Experiments, Fault, FaultIcon, FaultKind, FaultOption, FaultTarget,
+    ValueKind, link,
 };
 
 /// The links between two or more sides are cut or blocked.
@@ -42,6 +43,7 @@ pub(crate) static PARTITION: FaultKind = FaultKind {
         "partition",
         FaultTarget::Sides,
         "Cut all links between two sides, such as n1 and n2,n3",
+        Experiments::WITH_LENGTH,
         |world, fault| separate(world, fault, fault.value != 0),
     )
 };

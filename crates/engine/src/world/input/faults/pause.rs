@@ -5,7 +5,7 @@ use crate::world::Input;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget};
+use super::{Example, Experiments, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget};
 
 /// A process freezes.
 pub static PAUSE: FaultKind = FaultKind {
@@ -29,6 +29,7 @@ pub static PAUSE: FaultKind = FaultKind {
         "pause",
         FaultTarget::Process,
         "Pause a server or an app",
+        Experiments { noun: Some("the pause of"), ..Experiments::WITH_LENGTH },
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| world.sim.pause(process))
         },

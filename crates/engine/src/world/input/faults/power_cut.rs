@@ -4,7 +4,10 @@ use crate::kernel::Loss;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget};
+use super::{
+    DesignTestRows, DesignTestTargets, Example, Experiments, Fault, FaultIcon, FaultKind,
+    FaultMenuTarget, FaultTarget, WayDown,
+};
 
 /// The power of a server fails.
 pub static POWER_CUT: FaultKind = FaultKind {
@@ -30,10 +33,26 @@ pub static POWER_CUT: FaultKind = FaultKind {
         "power_cut",
         FaultTarget::Server,
         "Cut the power: a server dies and loses what was not flushed to its disk",
+        EXPERIMENTS,
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {
                 world.sim.crash(process, Loss::Unsynced)
             })
         },
     )
+};
+
+const EXPERIMENTS: Experiments = Experiments {
+    ways_down: &[WayDown {
+        index: 2,
+        name: "power cut",
+        noun: "the power cut in",
+        value: Fault::NO_VALUE,
+    }],
+    design_tests: &[DesignTestRows {
+        rank: 4,
+        targets: DesignTestTargets::Regions,
+        label: "{} loses power",
+    }],
+    ..Experiments::WITH_LENGTH
 };

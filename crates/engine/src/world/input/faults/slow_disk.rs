@@ -5,7 +5,8 @@ use crate::server::Condition;
 use crate::world::{InputError, limits};
 
 use super::{
-    Example, FaultIcon, FaultKind, FaultTarget, Levels, MachineCondition, ValueKind, machine,
+    Example, Experiments, FaultIcon, FaultKind, FaultTarget, Levels, MachineCondition, ValueKind,
+    machine,
 };
 
 /// One millisecond, in nanoseconds.
@@ -51,6 +52,7 @@ pub static SLOW_DISK: FaultKind = FaultKind {
         "slow_disk",
         FaultTarget::Machine,
         "Make a server's disk slow",
+        Experiments::NONE,
         machine::apply,
     )
 };

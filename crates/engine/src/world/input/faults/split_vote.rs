@@ -2,7 +2,9 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election};
+use super::{
+    Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election,
+};
 
 /// The next vote is split.
 pub static SPLIT_VOTE: FaultKind = FaultKind {
@@ -36,6 +38,7 @@ pub static SPLIT_VOTE: FaultKind = FaultKind {
         "split_vote",
         FaultTarget::Cluster,
         "Make the first round of the next election end without a winner",
+        Experiments::NONE,
         |world, fault| {
             election::apply(world, fault.target_name(), fault, |_| ElectionBias::Together)
         },

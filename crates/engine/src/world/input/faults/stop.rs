@@ -4,7 +4,9 @@ use crate::world::NodeInput;
 use crate::world::input::apply::for_each_process;
 
 use super::target::{LEADER_HELP_LINE_1, LEADER_HELP_LINE_2};
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget};
+use super::{
+    Example, Experiments, Fault, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, WayDown,
+};
 
 /// A server is shut down in an orderly way.
 pub static STOP: FaultKind = FaultKind {
@@ -22,10 +24,21 @@ pub static STOP: FaultKind = FaultKind {
         "stop",
         FaultTarget::Server,
         "Shut a server down gracefully: it first hands over leadership",
+        EXPERIMENTS,
         |world, fault| {
             for_each_process(world, fault.target_name(), |world, process| {
                 world.sim.input(process, NodeInput::Stop)
             })
         },
     )
+};
+
+const EXPERIMENTS: Experiments = Experiments {
+    ways_down: &[WayDown {
+        index: 1,
+        name: "shutdown",
+        noun: "the shutdown of",
+        value: Fault::NO_VALUE,
+    }],
+    ..Experiments::NONE
 };

@@ -3,7 +3,9 @@
 use crate::server::Condition;
 use crate::world::NodeInput;
 
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election};
+use super::{
+    Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election,
+};
 
 /// A server takes over from a leader.
 pub static TAKE_OVER: FaultKind = FaultKind {
@@ -33,6 +35,7 @@ pub static TAKE_OVER: FaultKind = FaultKind {
         "take_over",
         FaultTarget::SingleServer,
         "Make a leader step down in favour of a server",
+        Experiments::NONE,
         |world, fault| {
             let to = world.find("server", fault.target_name())?;
             let cluster = world.cluster_of(to).unwrap_or_default();

@@ -2,7 +2,9 @@
 
 use crate::jetstream::raft::ElectionBias;
 
-use super::{Example, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election};
+use super::{
+    Example, Experiments, FaultIcon, FaultKind, FaultMenuTarget, FaultTarget, ValueKind, election,
+};
 
 /// A server wins the next election.
 pub static WIN: FaultKind = FaultKind {
@@ -36,6 +38,7 @@ pub static WIN: FaultKind = FaultKind {
         "favour",
         FaultTarget::SingleServer,
         "Give a server a head start in the next election",
+        Experiments::NONE,
         |world, fault| {
             let winner = world.find("process", fault.target_name())?;
             let cluster = world.cluster_name(winner);
