@@ -1,7 +1,7 @@
 // The element <wind-tunnel>, for course pages: a frame with a figure, playground or lesson that sets its
 // own height, follows the page's colours and fires DOM events. embed.d.ts describes it.
 // It loads as a classic script or as a module, and needs nothing inline, so it suits a strict policy.
-// The build joins it with its imports (xtask/src/hook.rs).
+// The build joins it with its imports (xtask/src/hook/element.rs).
 
 /** @import { Content, Direction, Report, Theme, WindTunnelElement } from "./embed.js" */
 

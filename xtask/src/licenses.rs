@@ -9,6 +9,8 @@ use xshell::Shell;
 use crate::requirements::WASM_TARGET;
 use crate::util::{cargo, cargo_home};
 
+/// The file with the licences of Windtunnel and of the crates in the .wasm file.
+pub(crate) const LICENSES: &str = "LICENSES.txt";
 /// The prefixes of the names of files that contain a notice.
 const NOTICE_PREFIXES: [&str; 5] = ["licen", "copying", "copyright", "notice", "unlicense"];
 const PREFACE: &str = "Windtunnel, and the Rust crates that are compiled into it. Rust's standard library is \

@@ -8,6 +8,7 @@ mod hook;
 mod licenses;
 mod log;
 mod page;
+mod programs;
 mod requirements;
 mod runner;
 mod rust_tools;

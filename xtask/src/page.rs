@@ -14,7 +14,7 @@ use crate::rust_tools::{Purpose, TRUNK, WASM_BINDGEN_VERSION};
 use crate::util::{
     DEV_PROFILE, build_binary, cargo, cargo_home, files_ending_in, has_version, phase, target,
 };
-use crate::{hook, tools};
+use crate::{programs, tools};
 
 /// The folder of the site that the browser tests use. It is not `dist`, so that no one publishes it.
 pub(crate) const TEST_SITE: &str = "target/site";
@@ -52,7 +52,7 @@ fn compile_in_parallel(sh: &Shell) {
             phase("compile the build tools", || Ok(build.quiet().run()?))
         });
         let _ = phase("install Trunk", || TRUNK.install(sh, Purpose::Development));
-        let _ = phase("bundle Python and JavaScript", || hook::bundle_programs(sh, None));
+        let _ = phase("bundle Python and JavaScript", || programs::bundle_programs(sh, None));
     });
 }
 
@@ -113,6 +113,11 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
         eprintln!("warning: the module names your home folder, because its path has a space");
     }
     Ok(())
+}
+
+/// Returns whether Trunk has called its hook for a release.
+pub(crate) fn is_release(sh: &Shell) -> bool {
+    sh.var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release")
 }
 
 /// Returns a call of Trunk, with the tools that every build needs.

@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use crate::FileContent;
 
-/// The file of the site that holds its [`FileSizes`] as JSON. `xtask/src/hook.rs` writes it.
+/// The file of the site that holds its [`FileSizes`] as JSON. `xtask/src/hook` writes it.
 pub const FILE_SIZES: &str = "file-sizes.json";
 
 /// The sizes of the files of one build.
