@@ -4,7 +4,7 @@
 use leptos::ev;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
-use windtunnel_player::what_if::WhatIf;
+use windtunnel_comparison::WhatIf;
 
 use crate::browser::dom::query;
 use crate::browser::focus;

@@ -6,8 +6,8 @@ use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
 use leptos_use_media_query::use_media_query;
 use wasm_bindgen::JsCast;
+use windtunnel_comparison::WhatIf;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Direction, Opened, PlayerCommand, SessionSource};
 
 use super::failure::Failure;

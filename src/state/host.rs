@@ -4,12 +4,12 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
+use windtunnel_comparison::WhatIf;
 use windtunnel_lesson::third_party::Finding;
 use windtunnel_player::host::{
     HostContent, HostReport, Reporter, Request, StateError, programs_in, restore, step_command,
 };
 use windtunnel_player::saved::SaveError;
-use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Direction, PlayerCommand};
 
 use super::autosave::{Autosave, is_kept_by_host};

@@ -3,10 +3,8 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_comparison::{NewDamage, Stop, StopEnding, StopGroup, TestReport, TestRow, WhatIf};
 use windtunnel_model::Busy;
-use windtunnel_player::what_if::{
-    NewDamage, Stop, StopEnding, StopGroup, TestReport, TestRow, WhatIf,
-};
 use windtunnel_text::{count, grouped};
 
 use crate::actions::names::named_phrase;

@@ -1,8 +1,8 @@
 //! The menu *What if…*: the questions that a talk has prepared, and all changes as one list with a search.
 
 use leptos::prelude::*;
+use windtunnel_comparison::{ChangeableThing, MenuChoice, MenuRow};
 use windtunnel_model::lesson::WordsView;
-use windtunnel_player::what_if::{ChangeableThing, MenuChoice, MenuRow};
 
 use super::slide::styled_words;
 use crate::actions::names::named_phrase;

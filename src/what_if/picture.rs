@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_comparison::Still;
 use windtunnel_model::Rect;
-use windtunnel_player::what_if::Still;
 use windtunnel_shapes::{Shape, background, motion, topology};
 
 use crate::widgets::svg::Drawing;

@@ -1,7 +1,7 @@
 //! *Numbers*: the scoreboard of a comparison, with a column for each run, and the general remarks.
 
 use leptos::prelude::*;
-use windtunnel_player::what_if::{PairModel, ScoreCell, ScoreRow};
+use windtunnel_comparison::{PairModel, ScoreCell, ScoreRow};
 
 use crate::actions::names::named_phrase;
 use crate::state::handle::PlayerHandle;

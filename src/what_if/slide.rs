@@ -5,8 +5,8 @@ use std::sync::Arc;
 use leptos::html::Div;
 use leptos::prelude::*;
 use leptos_use_resize_observer::use_resize_observer;
+use windtunnel_comparison::{AnswerModel, Mark, MarkTone, SlideModel, Still, WhatIf};
 use windtunnel_model::lesson::WordsView;
-use windtunnel_player::what_if::{AnswerModel, Mark, MarkTone, SlideModel, Still, WhatIf};
 
 use super::picture::picture;
 use super::scoreboard::scoreboard;

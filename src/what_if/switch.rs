@@ -1,7 +1,7 @@
 //! Says which of two runs is on the stage, switches between them, and leads back to the user's own session.
 
 use leptos::prelude::*;
-use windtunnel_player::what_if::WhatIf;
+use windtunnel_comparison::WhatIf;
 
 use crate::actions::names::named_phrase;
 use crate::browser::dom::focus_first;

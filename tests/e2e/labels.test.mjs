@@ -1,4 +1,4 @@
-// A sample of the native walk through all lessons (`player/tests/legibility.rs`), with real fonts.
+// A sample of the native walk through all lessons (`scenarios/player/legibility.rs`), with real fonts.
 
 import { expect, fullUnless, test } from "./support/fixtures.mjs";
 import { button, open, rest } from "./support/page.mjs";

@@ -32,6 +32,7 @@ mod message_status;
 mod mirrors;
 mod objects;
 mod placement;
+mod player;
 mod results;
 mod streams;
 mod super_cluster_page;

@@ -109,3 +109,41 @@ async fn watch(player: &mut Player, rng: &mut Rng, unseen: &mut BTreeSet<u32>, m
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PLAYGROUND: &str = "---
+title: T
+summary: S
+topology:
+  us-east: n1
+apps:
+  shop: us-east client
+setup:
+  nats stream add ORDERS --subjects order --max-msgs 2 --defaults
+---
+
+```controls
+button: Publish
+do: shop> nats pub -J order hello
+```
+
+```captions
+caption: Some.
+when: stream ORDERS messages > 0
+caption: Hidden by the first.
+when: stream ORDERS messages == 2
+caption: Empty.
+```
+";
+
+    #[test]
+    fn the_check_finds_the_captions_that_never_appear() {
+        let playground = Arc::new(Lesson::parse("test.md", PLAYGROUND).unwrap());
+        let lines: Vec<u32> =
+            unseen_captions(&playground).unwrap().iter().map(|it| it.line).collect();
+        assert_eq!(lines, [playground.captions().unwrap().all[1].line]);
+    }
+}

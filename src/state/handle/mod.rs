@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_comparison::{WhatIf, WhatIfModel};
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::client::object::File;
 use windtunnel_engine::kernel::ProcId;
@@ -19,7 +20,6 @@ use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_menus::table::MenuAction;
 use windtunnel_model::{Motion, ViewModel};
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::what_if::{WhatIf, WhatIfModel};
 use windtunnel_player::{Direction, Opened, Player, PlayerCommand};
 use windtunnel_query::Entity;
 use windtunnel_query::outages::availability::StatusTableView;

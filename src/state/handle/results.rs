@@ -1,10 +1,10 @@
 //! The runs whose results are shown: the one on the stage, or the two that are compared.
 
 use leptos::prelude::*;
+use windtunnel_comparison::{PairModel, WhatIf};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::bucket::BucketKind;
 use windtunnel_panels::results::Runs;
-use windtunnel_player::what_if::{PairModel, WhatIf};
 
 use super::{PlayerHandle, PlayerState};
 

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_comparison::{OnStage, Still, WhatIf, WhatIfMenu};
 use windtunnel_lesson::saved_run::SavedRun;
-use windtunnel_player::what_if::{OnStage, Still, WhatIf, WhatIfMenu};
 
 use super::{PlayerHandle, PlayerState};
 use crate::state::slices::{work_briefly, yield_to_browser};

@@ -12,11 +12,11 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
+use windtunnel_comparison::WhatIf;
 use windtunnel_model::controls::PlaygroundView;
 use windtunnel_model::lesson::LessonView;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::SavedWork;
-use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Opened, PlayerCommand};
 
 use super::autosave::{Autosave, Session};

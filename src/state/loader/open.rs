@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use windtunnel_comparison::WhatIf;
 use windtunnel_lesson::index::TALK_FOLDER;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
@@ -11,7 +12,6 @@ use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::drawer::DrawerTab;
 use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::{LessonProgress, SavedWork, WorkLabel};
-use windtunnel_player::what_if::WhatIf;
 use windtunnel_player::{Opened, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
 

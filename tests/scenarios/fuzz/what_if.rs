@@ -1,8 +1,8 @@
 //! Uses *What if…* like the page does: opens its menu, and compares two runs slice by slice.
 
+use windtunnel_comparison::{AnswerModel, MenuRow, OnStage, WhatIf, WhatIfMenu};
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_model::LayoutHints;
-use windtunnel_player::what_if::{AnswerModel, MenuRow, OnStage, WhatIf, WhatIfMenu};
 use windtunnel_player::{Opened, Player, PlayerCommand, SessionSource};
 use windtunnel_what_if::Change;
 

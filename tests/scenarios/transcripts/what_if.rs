@@ -1,10 +1,8 @@
 //! The answers and scoreboards of *What if…*, for a transcript.
 
+use windtunnel_comparison::{MarkTone, MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu};
 use windtunnel_model::lesson::WordsView;
 use windtunnel_player::Player;
-use windtunnel_player::what_if::{
-    MarkTone, MenuRow, OnStage, PairModel, ScoreCell, WhatIf, WhatIfMenu,
-};
 
 use super::writer::{Writer, stage_lines};
 

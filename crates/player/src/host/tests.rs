@@ -6,8 +6,7 @@ use windtunnel_lesson::identity;
 use windtunnel_lesson::third_party::{Audience, Review};
 
 use super::*;
-use crate::player::tests::support::*;
-use crate::sample_lesson::{LESSON, small_lesson};
+use crate::testing::*;
 use LessonCommand::{Again, Back, Choose, DoIt, GoTo, Next};
 
 /// A player with its host.

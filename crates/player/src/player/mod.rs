@@ -59,11 +59,9 @@ pub use caption::{CaptionKind, HarmNews};
 pub(crate) use console::saved as saved_console;
 pub use playback::Playback;
 pub(crate) use playback::action_state::ActionState;
-pub(crate) use programs::describe_library_change;
+pub use programs::describe_library_change;
 pub use runner::Runner;
-pub use saving::opening::Opening;
-pub(crate) use saving::opening::{VERSION_NOTICE, open, show_position};
-pub(crate) use saving::replay::ReplayStatus;
+pub use saving::opening::{Opening, VERSION_NOTICE};
 pub use saving::session::SessionFingerprint;
 pub use saving::source::{LessonStart, OpenError, Opened, SessionSource};
 pub use view_state::ViewState;
@@ -141,7 +139,7 @@ impl Player {
 
     /// Keeps only the captions of faults, repairs and news after the cursor, where the calls of a test would
     /// flood them.
-    pub(crate) fn keep_news_ahead(&mut self) {
+    pub fn keep_news_ahead(&mut self) {
         narration::pick_moments::keep_news_ahead(&mut self.playback.timeline);
     }
 
@@ -259,7 +257,7 @@ impl Player {
 
     /// Returns the complete reference run, if a what-if is about that and not about the run so far: in a
     /// talk or presentation to which the user has done nothing, and for a dropped edit.
-    pub(crate) fn complete_story(&self) -> Option<&Autoplay> {
+    pub fn complete_story(&self) -> Option<&Autoplay> {
         let left = self.playback.lesson.left_at(&self.playback.timeline).unwrap_or(u64::MAX);
         let has_acted =
             self.playback.inputs().iter().any(|it| it.position >= left && is_action(it));
@@ -293,4 +291,4 @@ impl Player {
 }
 
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;

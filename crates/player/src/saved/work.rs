@@ -250,8 +250,7 @@ mod tests {
     use windtunnel_lesson::playground::TEMPLATE;
 
     use super::*;
-    use crate::player::tests::support::*;
-    use crate::sample_lesson::small_lesson;
+    use crate::testing::*;
 
     #[test]
     fn taking_a_step_again_leaves_the_entry_with_the_learners_actions() {

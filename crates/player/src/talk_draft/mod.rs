@@ -9,7 +9,7 @@ mod commands;
 mod ending;
 mod recording;
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
 mod writer;
 
 use std::sync::Arc;

@@ -8,24 +8,7 @@ use windtunnel_testing::seeds;
 
 use super::*;
 use crate::RandomUse;
-use crate::player::tests::support::*;
-
-/// In *Replicas*, these lines make n3 the leader although it lacks two acknowledged orders.
-pub(crate) const LOST_ORDERS: &str = "fault partition n3 n1,n2 --silent
-sleep 10
-checkout> nats pub -J orders.new 'order 3'
-checkout> nats pub -J orders.new 'order 4'
-fault crash n1 --lose-disk
-sleep 3
-fault crash n2
-sleep 3
-fault heal n3 n1
-fault heal n3 n2
-sleep 2
-fault restart n1
-sleep 5
-fault heal all
-sleep 15";
+use crate::testing::*;
 
 /// Makes the talk of a player, and checks that no slice of that work would freeze the page.
 fn try_draft(player: &Player) -> Result<TalkDraft, String> {

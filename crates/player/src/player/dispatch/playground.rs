@@ -25,7 +25,7 @@ impl Player {
     }
 
     /// Takes over the playground of another player, with the choices that the user has made there.
-    pub(crate) fn take_playground_of(&mut self, other: &Self) {
+    pub fn take_playground_of(&mut self, other: &Self) {
         if let Some(playground) = other.playback.playground() {
             self.set_playground(Arc::clone(playground));
             self.playback.set_choices(other.playback.choices());

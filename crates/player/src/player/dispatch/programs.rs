@@ -44,13 +44,13 @@ impl Player {
     }
 
     /// Returns the player's workers, which a what-if uses too.
-    pub(crate) const fn workers_mut(&mut self) -> &mut Workers {
+    pub const fn workers_mut(&mut self) -> &mut Workers {
         self.playback.timeline.workers_mut()
     }
 
     /// Swaps workers and files with the player that this one replaces, because the page has only one set of
     /// them.
-    pub(crate) fn take_workers_of(&mut self, other: &mut Self) {
+    pub fn take_workers_of(&mut self, other: &mut Self) {
         std::mem::swap(self.workers_mut(), other.workers_mut());
         self.programs.swap_files(&mut other.programs);
     }

@@ -36,7 +36,7 @@ impl Playback {
     }
 
     /// Returns the names to which the lesson's step, the controls or *Show* limit the stage.
-    pub(crate) fn shown_names(&self) -> Option<&ShownNames> {
+    pub fn shown_names(&self) -> Option<&ShownNames> {
         let step = self.lesson.playthrough().and_then(|play| play.lesson().steps.get(play.step()));
         let of_step = step.and_then(|step| step.show.streams.as_ref());
         of_step

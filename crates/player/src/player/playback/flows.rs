@@ -62,7 +62,7 @@ impl Playback {
     }
 
     /// Returns the value that chooses the flow on the stage; none if the stage shows all streams.
-    pub(crate) fn flow_choice(&self) -> Option<String> {
+    pub fn flow_choice(&self) -> Option<String> {
         Some(choice_of(self.world(), self.flows.offered.get(self.flows.shown?)?))
     }
 

@@ -353,7 +353,7 @@ mod tests {
 
     #[test]
     fn playback_is_not_at_rest_before_the_console_wakes() {
-        let mut playback = crate::player::tests::support::open_playground("streams").playback;
+        let mut playback = crate::testing::open_playground("streams").playback;
         assert!(playback.is_at_rest());
         playback.wake_at = Some(playback.timeline.world().now() + Span::secs(2));
         assert!(!playback.is_at_rest());

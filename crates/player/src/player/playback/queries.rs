@@ -22,13 +22,13 @@ impl Playback {
     }
 
     /// Returns the first and the last position of the current branch.
-    pub(crate) fn positions(&self) -> (u64, u64) {
+    pub fn positions(&self) -> (u64, u64) {
         let history = self.timeline.history();
         (history.start_position(), history.end_position())
     }
 
     /// Returns whether a press or a typed command has yet to end.
-    pub(crate) fn has_running_script(&self) -> bool {
+    pub fn has_running_script(&self) -> bool {
         self.presses.is_running(&self.timeline) || self.timeline.console().is_running(self.world())
     }
 
@@ -38,7 +38,7 @@ impl Playback {
     }
 
     /// Returns the world at the end of the current branch.
-    pub(crate) fn last_world(&self) -> &World {
+    pub fn last_world(&self) -> &World {
         self.timeline.history().head()
     }
 
@@ -105,7 +105,7 @@ impl Playback {
     }
 
     /// Returns why a call of an app has failed, if that is known and still matters.
-    pub(crate) fn failure_diagnosis(&self, app: &str, op: OpId) -> Option<Diagnosis> {
+    pub fn failure_diagnosis(&self, app: &str, op: OpId) -> Option<Diagnosis> {
         let world = self.world();
         let caller = Caller { world, facts: self.timeline.facts(), app: world.process(app)? };
         caller.diagnose(&[CallId::Op(op)], Ending::Failed)
@@ -180,7 +180,7 @@ impl Playback {
 
     /// Returns the reference run of the talk on the stage, once that run has been played to its end. The
     /// speaker's own actions are not part of it.
-    pub(crate) fn complete_talk(&self) -> Option<&Autoplay> {
+    pub fn complete_talk(&self) -> Option<&Autoplay> {
         if self.is_talk() { self.lesson.complete_run() } else { None }
     }
 

@@ -195,7 +195,7 @@ impl Programs {
 }
 
 /// Returns the warning that a recorded program runs again with another library.
-pub(crate) fn describe_library_change(change: &LibraryChange) -> String {
+pub fn describe_library_change(change: &LibraryChange) -> String {
     let LibraryChange { recorded, current } = change;
     format!(
         "The program was recorded with {recorded}. It runs again with {current}, which may behave \

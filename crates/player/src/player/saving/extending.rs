@@ -18,13 +18,16 @@ const MIN_COPIED_STEPS: u64 = 2 * REMEMBERED_STEPS;
 
 impl Player {
     /// Creates a player for the first world of a run.
-    pub(crate) fn at_start(start: &World) -> Result<Box<Self>, OpenError> {
+    ///
+    /// # Errors
+    /// A call of the world's setup was refused.
+    pub fn at_start(start: &World) -> Result<Box<Self>, OpenError> {
         check_setup(start)?;
         Ok(Box::new(Self::new(start.clone())))
     }
 
     /// Returns a player at the end of the current branch that shares its history; none if the run is short.
-    pub(crate) fn copy_long_run(&self) -> Option<Box<Self>> {
+    pub fn copy_long_run(&self) -> Option<Box<Self>> {
         let (start, end) = self.playback.positions();
         if end - start < MIN_COPIED_STEPS {
             return None;
@@ -34,12 +37,7 @@ impl Player {
     }
 
     /// Plays the part of a run that follows this player's end, and reports the part that is done, in percent.
-    pub(crate) async fn extend_to(
-        &mut self,
-        run: &RecordedRun,
-        meter: &Meter,
-        report: impl Fn(u64),
-    ) {
+    pub async fn extend_to(&mut self, run: &RecordedRun, meter: &Meter, report: impl Fn(u64)) {
         let playback = &mut self.playback;
         let from = playback.world().position();
         let mut replayer = InputReplayer::new(run.inputs_from(from).iter().cloned(), run.end);
@@ -58,13 +56,7 @@ impl Player {
     }
 
     /// Returns the world of this player's run at the time `at`, or at the position `end` if that comes first.
-    pub(crate) async fn world_at(
-        &self,
-        run: &RecordedRun,
-        at: Time,
-        end: u64,
-        meter: &Meter,
-    ) -> World {
+    pub async fn world_at(&self, run: &RecordedRun, at: Time, end: u64, meter: &Meter) -> World {
         let history = self.playback.timeline.history();
         let earlier = history.state_before(|it| it.now() <= at && it.position() <= end);
         run.replay(earlier, at, end, meter).await

@@ -29,7 +29,7 @@ use crate::player::timeline::Timeline;
 use crate::player::{LessonStart, OpenError, Opened, Player, SessionSource};
 
 /// The notice if a recorded session has another outcome now, or a run of format 6 has other events.
-pub(crate) const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
+pub const VERSION_NOTICE: &str = "This session could not be repeated exactly. It may have been recorded with \
      another version of the simulator.";
 /// The notice if a recorded session has only the code of its programs.
 const ONLY_CODE_NOTICE: &str = "The program's run was too long to keep, so only its code is here.";
@@ -125,10 +125,27 @@ impl Player {
     pub fn for_lesson(lesson: Arc<Lesson>) -> Result<Self, OpenError> {
         Self::open(SessionSource::Lesson(lesson, LessonStart::Step(0)))
     }
+
+    /// Opens a source as a part of another job, whose `meter` is charged for the work.
+    ///
+    /// # Errors
+    /// As for [`Self::open`].
+    pub async fn open_in_job(source: SessionSource, meter: &Meter) -> Result<Self, OpenError> {
+        Ok(open(source, meter, &ReplayStatus::default()).await?.player)
+    }
+
+    /// Pauses a player that has replayed a run, and goes to a position of that run.
+    pub async fn show_position(&mut self, position: u64, meter: &Meter) {
+        let position = position.min(self.playback.positions().1);
+        Opener { meter, status: &ReplayStatus::default(), playground: None }
+            .show(self, position)
+            .await;
+        self.playback.undo.forget_from(position);
+    }
 }
 
 /// Opens a source. The work of its worlds is charged to `meter`.
-pub(crate) async fn open(
+async fn open(
     source: SessionSource,
     meter: &Meter,
     status: &ReplayStatus,
@@ -162,15 +179,6 @@ pub(crate) async fn open(
         opened.player.notice = Some(Notice::Text(STOPPED_NOTICE.to_owned()));
     }
     Ok(opened)
-}
-
-/// Pauses a player that has replayed a run, and goes to a position of that run.
-pub(crate) async fn show_position(player: &mut Player, position: u64, meter: &Meter) {
-    let position = position.min(player.playback.positions().1);
-    Opener { meter, status: &ReplayStatus::default(), playground: None }
-        .show(player, position)
-        .await;
-    player.playback.undo.forget_from(position);
 }
 
 /// Checks that no call of a world's setup was refused, for example for being too large.

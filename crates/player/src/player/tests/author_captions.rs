@@ -7,7 +7,6 @@ use windtunnel_lesson::controls::Values;
 
 use super::*;
 use crate::player::timeline::Destination;
-use crate::{CaptionKind, unseen_captions};
 
 const WORLD: &str = "---
 title: T
@@ -315,15 +314,4 @@ fn beside_an_authors_captions_routine_events_get_none() {
     assert_contains(&captions_of(open_lesson(&parse_lesson(WORLD))), "has been inactive");
     let directed = captions_of(open("caption: Never.|when: stream ORDERS last > 99"));
     assert!(!directed.contains("has been inactive"), "{directed}");
-}
-
-#[test]
-fn the_check_finds_the_captions_that_never_appear() {
-    let playground = with_captions(
-        "caption: Some.|when: stream ORDERS messages > 0|\
-         caption: Hidden by the first.|when: stream ORDERS messages == 2|\
-         caption: Empty.",
-    );
-    let lines: Vec<u32> = unseen_captions(&playground).unwrap().iter().map(|it| it.line).collect();
-    assert_eq!(lines, [playground.captions().unwrap().all[1].line]);
 }

@@ -5,11 +5,9 @@ use std::collections::BTreeSet;
 
 use windtunnel_query::apps::busy::is_busy;
 
-use super::random_controls::Visitor;
-use super::rest::random_fault;
-use super::true_picture::HARMS;
 use super::*;
 use crate::player::policy::timing::MAX_READ_MS;
+use crate::testing::visitor::{HARMS, Visitor, random_fault};
 
 /// The number of things that a visitor does.
 const ACTIONS: usize = 6;

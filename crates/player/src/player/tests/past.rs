@@ -51,18 +51,6 @@ const CHANGES: [&str; 12] = [
     "fault heal all",
 ];
 
-/// Returns a line with a random alternative in place of each pair of brackets.
-pub(super) fn choose(pattern: &str, rng: &mut Rng) -> String {
-    let mut line = pattern.to_owned();
-    while let Some(close) = line.find('>') {
-        let open = line[..close].rfind('<').unwrap();
-        let alternatives: Vec<&str> = line[open + 1..close].split('|').collect();
-        let chosen = alternatives[rng.below(alternatives.len() as u64) as usize].to_owned();
-        line.replace_range(open..=close, &chosen);
-    }
-    line
-}
-
 /// The places at which the page speaks of the past.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
@@ -276,7 +264,7 @@ fn play(seed: u64, patterns: &[&str], mut rng: Rng) -> (Statements, Vec<String>)
     let mut said = Statements::default();
     let mut log = Vec::new();
     for pattern in patterns {
-        let line = choose(pattern, &mut rng);
+        let line = choose_alternatives(pattern, &mut rng);
         let pause = Span::millis([100, 100, 1_500, 6_000][rng.below(4) as usize]);
         let first_event = EventId(player.world().sim().trace().len());
         assert!(

@@ -1,14 +1,14 @@
 //! The controls of each playground in random order, with extreme and hostile values.
 
 use windtunnel_captions::StoryRole;
-use windtunnel_engine::kernel::{EventId, EventKind, Rng};
+use windtunnel_engine::kernel::{EventId, EventKind};
 use windtunnel_engine::{client, world};
-use windtunnel_lesson::controls::{ControlKind, ControlState, Controls, Values};
-use windtunnel_lesson::playground::{self, PublishedPlayground};
+use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
+use windtunnel_lesson::playground;
 use windtunnel_query::apps::last_call::CallAnswer;
 
 use super::*;
-use crate::RandomUse;
+use crate::testing::visitor::Visitor;
 
 /// The label of the button that ends all faults, in a playground whose faults are buttons.
 const REPAIR_BUTTON: &str = "Restart and reconnect";
@@ -16,70 +16,9 @@ const REPAIR_BUTTON: &str = "Restart and reconnect";
 /// The number of things that a visitor does in one run.
 const ACTIONS: usize = 40;
 
-/// Texts for fields: usual ones, extreme ones, and those that try to be a part of the command.
-const TEXTS: [&str; 22] = [
-    "a",
-    "orders.new",
-    "x.orders.>",
-    "*.orders.*",
-    "4",
-    "0",
-    "-1",
-    "99999999999999999999",
-    "",
-    " ",
-    "-f",
-    "--help",
-    "a b",
-    "'; fault dark us-east '",
-    "\"}]} --source X",
-    "a\nfault dark us-east",
-    "{key}",
-    "{{",
-    ">",
-    "é😀\u{202e}",
-    "<img src=x>",
-    "../\\",
-];
-
-pub(super) struct Visitor {
-    pub(super) player: Player,
-    playground: Arc<Lesson>,
-    controls: Arc<Controls>,
-    rng: Rng,
-    /// The actions so far, for the message of a failure.
-    pub(super) log: Vec<String>,
-}
-
 impl Visitor {
-    pub(super) fn new(published: PublishedPlayground, seed: u64) -> Self {
-        Self::in_file(published.file, seed)
-    }
-
-    pub(super) fn in_file(file: &str, seed: u64) -> Self {
-        let playground = read_lesson(file);
-        Self {
-            player: open_lesson(&playground),
-            controls: Arc::clone(playground.playground_controls().unwrap()),
-            playground,
-            rng: Rng::new(seed),
-            log: vec![format!("{file} with seed {seed}")],
-        }
-    }
-
-    pub(super) fn below(&mut self, count: usize) -> usize {
-        self.rng.below(count as u64) as usize
-    }
-
     fn states(&mut self) -> Vec<ControlState> {
         self.player.view_model().controls.unwrap().states.clone()
-    }
-
-    pub(super) fn pass(&mut self, ms: usize) {
-        for _ in 0..ms / 100 {
-            self.player.tick(100.0);
-        }
-        self.player.finish_work();
     }
 
     /// Lets the commands of all presses end.
@@ -91,45 +30,6 @@ impl Visitor {
             self.pass(100);
         }
         panic!("a command never ends: {:#?}", self.log);
-    }
-
-    pub(super) fn use_control(&mut self, index: usize, values: Values) {
-        self.log.push(format!("{} {values:?}", self.controls.all[index].label));
-        self.player.complete(PlayerCommand::UseControl { index, values });
-    }
-
-    /// Enters a line or, without one, uses a random control.
-    pub(super) fn enter_or_press(&mut self, line: Option<String>) {
-        if let Some(line) = line {
-            self.player.enter(&line);
-            self.player.finish_work();
-            self.log.push(line);
-        } else if let Some((index, values)) = self.choose_control() {
-            self.use_control(index, values);
-        }
-    }
-
-    /// Picks a random control, and fills the fields with hostile texts. Makes the choices among its values,
-    /// and returns the index and the values if the control runs a command.
-    pub(super) fn choose_control(&mut self) -> Option<(usize, Values)> {
-        let view = self.player.view_model().controls?;
-        let mut chosen = RandomUse::pick(&view, &mut self.rng)?;
-        for (index, control) in view.shown().filter(|(_, it)| it.kind == ControlKind::Field) {
-            let gets_text =
-                if control.query.is_some() { index == chosen.index } else { self.below(2) == 0 };
-            if gets_text {
-                chosen
-                    .values
-                    .insert(control.name.clone(), TEXTS[self.below(TEXTS.len())].to_owned());
-            }
-        }
-        for command in chosen.commands(&view) {
-            match command {
-                PlayerCommand::UseControl { index, values } => return Some((index, values)),
-                choice => self.player.dispatch(choice),
-            }
-        }
-        None
     }
 
     /// Makes the choices with which a control is shown.

@@ -5,7 +5,7 @@
 use std::task::Poll;
 
 use windtunnel_engine::client;
-use windtunnel_engine::kernel::{EventId, ProcId, Time, block_on};
+use windtunnel_engine::kernel::{EventId, Time, block_on};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
 use windtunnel_lesson::WaitReason;
@@ -13,8 +13,8 @@ use windtunnel_lesson::playground::{self, PublishedPlayground};
 use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::pending::{Due, Pending, PendingThing};
 
-use super::random_controls::Visitor;
 use super::*;
+use crate::testing::visitor::{Visitor, random_fault};
 
 /// The time for which the judge runs on.
 const JUDGED_TIME: Span = Span::secs(180);
@@ -158,30 +158,6 @@ fn check_settling(world: &World) -> Result<(), String> {
     }
 }
 
-/// Returns the line of a random fault, or of its end.
-pub(super) fn random_fault(visitor: &mut Visitor) -> String {
-    let world = visitor.player.world().clone();
-    let servers: Vec<ProcId> = world.servers().map(|(id, ..)| id).collect();
-    let all: Vec<ProcId> = servers.iter().copied().chain(world.apps()).collect();
-    let mut pick = |among: &[ProcId]| world.name(among[visitor.below(among.len())]).to_owned();
-    let [server, other, any] = [pick(&servers), pick(&servers), pick(&all)];
-    let app = pick(&all[servers.len()..]);
-    match visitor.below(12) {
-        0 => format!("fault crash {any}"),
-        1 => format!("fault pause {any}"),
-        2 | 3 => {
-            let others: Vec<&str> =
-                all.iter().map(|it| world.name(*it)).filter(|it| *it != any).collect();
-            format!("fault partition {any} {}", others.join(","))
-        }
-        4 => format!("fault cut {server} {other}"),
-        5 => format!("fault black-hole {any} {server}"),
-        6 => format!("fault power-cut {server}"),
-        7 => format!("fault lose-ack {app}"),
-        _ => "fault heal all".to_owned(),
-    }
-}
-
 fn visit(published: PublishedPlayground, seed: u64) -> Result<(), String> {
     let mut visitor = Visitor::new(published, seed);
     if visitor.below(2) == 0 {
@@ -236,8 +212,8 @@ fn many_more_visitors_are_told_the_truth() {
 #[ignore = "a sweep: run it with --ignored"]
 fn the_end_of_each_lesson_and_talk_names_what_is_still_to_come() {
     let mut failures = Vec::new();
-    for file in legibility::lesson_files() {
-        legibility::play(&file, |player| {
+    for file in lesson_files() {
+        play_to_end(open_lesson(&read_lesson(&file)), |player| {
             player.dispatch(PlayerCommand::SetReducedMotion(true));
             if player.playback.playthrough().unwrap().waiting() == Some(WaitReason::End) {
                 let result = check_outlook(player).and_then(|()| check_captions(player));

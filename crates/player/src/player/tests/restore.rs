@@ -1,6 +1,7 @@
 //! Sessions and presentations that are restored from links.
 
 use windtunnel_engine::kernel::RecordedMoment;
+use windtunnel_lesson::place::LearnerRecord;
 
 use super::*;
 
@@ -104,4 +105,36 @@ fn a_session_that_is_shown_before_its_last_input_is_a_presentation() {
         );
         assert_eq!(timeline.inputs(), link.inputs());
     }
+}
+
+#[test]
+fn a_link_from_beside_a_lesson_leads_beside_it_and_back() {
+    let mut player = at_the_task(LESSON);
+    let step = player.panel().step;
+    player.playback.leave_lesson();
+    player.apply(CRASH.at("us-east/n3"));
+    player.dispatch(PlayerCommand::HopForward);
+    let link = LessonStart::Link(SavedRun::decode(&player.playback.link().encode()).unwrap());
+    let mut again = Player::open(SessionSource::Lesson(small_lesson(), link)).unwrap();
+    assert_eq!(again.world().digest(), player.world().digest());
+    assert!(again.panel().is_free);
+    again.play_lesson(LessonCommand::Return);
+    let back = again.panel();
+    assert!(!back.is_free);
+    assert_eq!((back.step, back.next), (step, NextStep::Do));
+    assert_eq!(store_of(again.world(), US, "ORDERS").len(), 2);
+}
+
+#[test]
+fn a_link_passes_no_exercise_and_answers_no_question() {
+    let mut player = open_lesson(&small_lesson());
+    player.play_lesson(LessonCommand::Choose(1, Some(0)));
+    assert_eq!(player.playback.link().place.unwrap().record, LearnerRecord::default());
+
+    let mut forged = player.save(Limits::LINK);
+    forged.place.as_mut().unwrap().record.has_passed = true;
+    let opened =
+        Player::open(SessionSource::Lesson(small_lesson(), LessonStart::Link(forged))).unwrap();
+    assert_eq!(opened.save(Limits::LINK).place.unwrap().record.choices, [None]);
+    assert!(!opened.playback.lesson.has_passed_test());
 }

@@ -2,16 +2,9 @@
 
 use super::*;
 use crate::player::timeline::Destination;
-use crate::what_if::{OnStage, WhatIf};
 
 /// The screen time of a frame, in milliseconds.
 const FRAME_MS: f64 = 16.0;
-pub(super) const ADD_ORDERS: &str =
-    "nats stream add ORDERS --subjects 'orders.>' --replicas 3 --defaults";
-
-fn scaled(size: u64) -> u64 {
-    size * std::env::var("SCALE").map_or(1, |scale| scale.parse().unwrap())
-}
 
 /// Pastes lines into the empty playground, and draws each frame until all of them have ended.
 fn pasted(lines: impl Iterator<Item = String>) -> Player {
@@ -72,13 +65,6 @@ fn many_workers_share_a_consumer() {
     );
 }
 
-/// Returns *The whole picture*, some time after its shops have opened.
-fn lecture() -> Player {
-    let mut player = open_busy_whole_picture();
-    player.wait(scaled(20));
-    player
-}
-
 #[test]
 fn a_lecture_reopens_at_its_end() {
     let player = lecture();
@@ -97,44 +83,4 @@ fn the_beginning_of_a_reopened_lecture_is_computed_again() {
     reopened.dispatch(PlayerCommand::SeekPosition(early.position()));
     reopened.finish_work();
     assert_eq!(reopened.world().digest(), early.digest());
-}
-
-#[test]
-fn the_what_if_of_a_long_lecture_continues_its_history_and_gives_the_answer_of_a_replay() {
-    let mut player = lecture();
-    player.apply(CRASH.at("us-east/n1"));
-    player.wait(scaled(100));
-    let compared = |mut player: Player| {
-        let own = player.world().clone();
-        let is_copied = player.copy_long_run().is_some();
-        let mut stage = OnStage { player: &mut player, reduced_motion: false };
-        let mut what_if = WhatIf::default();
-        what_if.choose(&mut stage, sync_always());
-        while what_if.work(&mut stage) {}
-        let model = what_if.model();
-        stage.player.finish_work();
-        let end = stage.player.world().digest();
-        assert!(stage.player.has_told(CRASHES));
-        stage.player.dispatch(PlayerCommand::First);
-        stage.player.finish_work();
-        what_if.end(&mut stage);
-        assert_eq!(player.world().digest(), own.digest());
-        (is_copied, end, model.pair.unwrap(), model.slide.unwrap())
-    };
-    // Far from its end, a player has forgotten what a copy would need.
-    let mut rewound = player.reloaded();
-    rewound.dispatch(PlayerCommand::First);
-    rewound.finish_work();
-    let [copied, replayed] = [player, rewound].map(compared);
-    assert_eq!((copied.0, replayed.0), (true, false));
-    assert_eq!((copied.1, copied.2, copied.3), (replayed.1, replayed.2, replayed.3));
-}
-
-#[test]
-fn a_lecture_has_a_what_if() {
-    let mut stage = OnStage { player: &mut lecture(), reduced_motion: false };
-    let mut what_if = WhatIf::default();
-    what_if.choose(&mut stage, sync_always());
-    while what_if.work(&mut stage) {}
-    assert!(what_if.model().pair.is_some());
 }

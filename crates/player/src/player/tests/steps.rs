@@ -1,6 +1,8 @@
 //! Stepping from moment to moment, in the worlds that people demonstrate.
 
+use windtunnel_engine::kernel::EventId;
 use windtunnel_engine::world::faults::{self, PAUSE};
+use windtunnel_model::Section;
 
 use super::*;
 
@@ -166,4 +168,25 @@ fn the_code_for_a_message_that_did_not_come_still_takes_one() {
     ]);
     let code = windtunnel_samples::latest(player.world()).unwrap();
     assert_eq!(code.title(), "Fetch a message and respond", "{code:?}");
+}
+
+#[test]
+fn why_leads_from_an_acknowledgement_back_to_the_press() {
+    let mut player = open_still("one-order");
+    // From now on, an action waits for the user's steps.
+    player.dispatch(PlayerCommand::HopForward);
+    player.publish("checkout");
+    player.play_out(PlayerCommand::StepOver);
+    let hop = player.playback.timeline.hop().unwrap();
+    let ended = hop.end.0 - 1;
+    player.click(Entity::Event(EventId(ended)));
+    let inspection = player.view_model().inspection.unwrap();
+    let mut sections = inspection.tabs.iter().flat_map(|tab| &tab.sections);
+    let Some(Section::Why(why)) = sections.find(|it| matches!(it, Section::Why(_))) else {
+        panic!("{inspection:?}")
+    };
+    let text: Vec<&str> = why.iter().map(|reason| reason.text.as_str()).collect();
+    assert!(text.len() >= 5, "{text:#?}");
+    assert!(text.last().unwrap().contains("checkout publishes orders.new"), "{text:#?}");
+    assert!(text.iter().any(|reason| reason.contains("quorum")), "{text:#?}");
 }

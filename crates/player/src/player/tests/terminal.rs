@@ -4,7 +4,6 @@ use windtunnel_engine::client::object::Content;
 use windtunnel_engine::kernel::LoggedInput;
 
 use super::*;
-use crate::talk_draft::tests::LOST_ORDERS;
 
 /// Ticks until the player rests. A running clock never rests, so then it ticks until the terminal asks a
 /// question or has started all commands.

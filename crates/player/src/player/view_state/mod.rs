@@ -195,7 +195,7 @@ impl ViewState {
     }
 
     /// Takes the folded regions and the colours of another view, so that their runs are easy to compare.
-    pub(crate) fn fold_like(&mut self, other: &Self) {
+    pub fn fold_like(&mut self, other: &Self) {
         self.unfolding = other.unfolding;
         self.slots.fold_like(&other.slots);
         self.slots.draw = other.slots.draw.clone();

@@ -55,7 +55,7 @@ pub(super) struct StageKey {
 
 impl ViewState {
     /// Returns the pictures of two versions of this view's world, with the same places and colours.
-    pub(crate) fn stills(
+    pub fn stills(
         &self,
         [first, second]: [&World; 2],
         hints: LayoutHints,

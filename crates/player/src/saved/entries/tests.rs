@@ -8,8 +8,8 @@ use windtunnel_lesson::limits::Limits;
 use super::*;
 use crate::drawer::OpenPanels;
 use crate::host::HostContent;
-use crate::player::tests::support::*;
 use crate::saved::WorkLabel;
+use crate::testing::*;
 
 #[derive(Default)]
 struct Browser(BTreeMap<String, StoredEntry>);

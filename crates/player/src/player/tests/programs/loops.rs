@@ -1,11 +1,9 @@
 //! Loops of calls in a playground, where each call takes 400 ms: the highest speed, and *Skip ahead*.
 
-use super::fake::Page;
-use super::{FOR_EVER, NAME};
 use crate::ProgramCommand;
 use crate::player::runner::modes::CONDITION_LIMIT;
-use crate::player::tests::scale::ADD_ORDERS;
-use crate::player::tests::support::*;
+use crate::testing::programs::{FOR_EVER, NAME, Page};
+use crate::testing::*;
 
 const FASTEST: Pace = Pace::Highlights { speed: 4.0 };
 const REAL_TIME: Pace = Pace::Clock { factor: 1.0 };

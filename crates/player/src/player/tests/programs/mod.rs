@@ -1,12 +1,7 @@
 //! The user's programs, with workers that follow a script.
 
 mod as_apps;
-mod exercise;
-pub(crate) mod fake;
 mod loops;
-mod offers;
-mod other_library;
-mod results;
 
 use windtunnel_engine::client::object::Content;
 use windtunnel_engine::client::user_program::{self, Stream};
@@ -14,27 +9,10 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::WorkerCommand;
 use windtunnel_engine::world::faults::PAUSE;
 use windtunnel_model::ProgramState;
-use windtunnel_what_if::{Value, kinds};
 
-use super::support::*;
 use crate::ProgramCommand;
-use crate::what_if::{OnStage, WhatIf};
-use fake::Page;
-
-const NAME: &str = "python-1";
-const TWO_ORDERS: &str = "connect\norder\nsleep 500\norder\nprint end";
-const FOR_EVER: &str = "connect\norder\nsleep 1000\nagain";
-
-/// Returns a page on which a new program has run this code and come to rest.
-fn ran(code: &str) -> Page {
-    let mut page = Page::new();
-    page.run_new(code);
-    page
-}
-
-fn stop(page: &mut Page) {
-    page.command(ProgramCommand::Stop { program: NAME.to_owned() });
-}
+use crate::testing::programs::*;
+use crate::testing::*;
 
 /// Goes back to the moment at which the program has just published its last order.
 fn seek_last_order(page: &mut Page) {
@@ -302,46 +280,6 @@ fn a_link_has_only_the_code_if_the_replies_do_not_fit() {
     other.command(ProgramCommand::Continue { program: NAME.to_owned() });
     other.go_to(other.player.playback.end_time() + Span::millis(20));
     assert!(other.printed().starts_with(&format!("ack\n{noise}\n")));
-}
-
-/// Repeats the run of a page with a change, and puts the changed run on the stage. Returns the comparison.
-fn what_if(page: &mut Page, change: impl FnOnce(&mut WhatIf, &mut OnStage<'_>)) -> WhatIf {
-    let mut what_if = WhatIf::default();
-    change(&mut what_if, &mut OnStage { player: &mut page.player, reduced_motion: false });
-    while what_if.work(&mut OnStage { player: &mut page.player, reduced_motion: false }) {
-        assert!(page.serve() || !what_if.waits_for_worker());
-    }
-    page.dispatch(PlayerCommand::Last);
-    what_if
-}
-
-#[test]
-fn a_what_if_runs_the_program_again_in_the_changed_world() {
-    let mut page = ran(TWO_ORDERS);
-    seek_last_order(&mut page);
-    page.enter("fault crash leader ORDERS");
-    assert!(page.printed().contains("timeout"));
-    let spawned = page.spawned;
-    what_if(&mut page, |what_if, stage| {
-        // The fault is the third input.
-        what_if.choose(stage, kinds::FAULT.change("2", Value::Number(0)));
-    });
-    assert_eq!(
-        (&*page.printed(), page.program().state),
-        ("ack\nack\nend\n", ProgramState::Finished)
-    );
-    assert_eq!((page.spawned, page.workers.len()), (spawned + 1, 1));
-    page.run("order");
-    assert_eq!(page.printed(), "ack\nack\nend\nack\n");
-}
-
-#[test]
-fn a_what_if_does_not_run_code_from_a_link() {
-    let link = ran(TWO_ORDERS).player.playback.link();
-    let mut page = Page::with_player(open_link(link));
-    what_if(&mut page, |what_if, stage| what_if.choose(stage, sync_always()));
-    assert_eq!(page.spawned, 0);
-    assert!(page.player.view_model().notice.unwrap().contains("Press Run first"));
 }
 
 #[test]

@@ -1,0 +1,273 @@
+//! Two runs that are compared: one is on the stage, the other one waits.
+
+use std::mem::swap;
+
+use windtunnel_engine::kernel::{Meter, RecordedMoment};
+use windtunnel_engine::world::{Input, World};
+use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
+use windtunnel_player::{Player, PlayerCommand, SessionSource};
+use windtunnel_text::short;
+use windtunnel_what_if::{Change, RecordedRun, Repeated, Script, kinds};
+
+use crate::answer::Answer;
+use crate::menu::MAX_LABEL_CHARS;
+use crate::model::PairModel;
+use crate::remarks;
+use crate::scoreboard::{Scoreboard, Verdict};
+use crate::settled::SettledRun;
+use crate::slide::Question;
+use crate::source::RunSource;
+
+/// The sentence for a difference that the second part of a question has not caused.
+const BEFORE_SEQUEL: &str =
+    "This happens before the second part, which makes no greater difference.";
+
+/// The session on the stage.
+#[derive(Debug)]
+pub struct OnStage<'a> {
+    /// Its player.
+    pub player: &'a mut Player,
+    /// True if the person prefers reduced motion; it is passed on to each player that comes on the stage.
+    pub reduced_motion: bool,
+}
+
+/// A session that is not on the stage.
+#[derive(Debug)]
+pub(crate) struct Session {
+    pub(crate) player: Player,
+}
+
+impl Session {
+    /// Replays a run, and goes to a position of it.
+    pub(crate) async fn open(mut run: SavedRun, shown: u64, meter: &Meter) -> Result<Self, String> {
+        run.shown = Some(RecordedMoment::untimed(shown.min(run.end.position)));
+        let opened = Player::open_in_job(SessionSource::Saved(run), meter).await;
+        Ok(Self { player: opened.map_err(|why| why.to_string())? })
+    }
+
+    /// Opens a run that begins in `start` and ends in `end`, and replaces `end` by the session's own world,
+    /// because a long run has no room for both. `known` is used if it has that run already.
+    pub(crate) async fn take_over(
+        run: &RecordedRun,
+        (start, end): (&World, &mut World),
+        known: Option<Box<Player>>,
+        meter: &Meter,
+        report: impl Fn(u64),
+    ) -> Result<Box<Self>, String> {
+        let (at, position, digest) = (end.now(), end.position(), end.digest());
+        end.clone_from(start);
+        let mut player = match known {
+            Some(it) if (it.world().position(), it.world().digest()) == (position, digest) => it,
+            _ => Player::at_start(start).map_err(|why| why.to_string())?,
+        };
+        player.extend_to(run, meter, report).await;
+        *end = player.world_at(run, at, position, meter).await;
+        Ok(Box::new(Self { player: *player }))
+    }
+
+    /// Changes places with the session on the stage.
+    pub(crate) fn exchange(&mut self, stage: &mut OnStage<'_>) {
+        self.player.dispatch(PlayerCommand::SetHints(stage.player.view().hints()));
+        self.player.dispatch(PlayerCommand::SetReducedMotion(stage.reduced_motion));
+        self.player.view_mut().fold_like(stage.player.view());
+        self.player.take_playground_of(stage.player);
+        self.player.take_workers_of(stage.player);
+        swap(&mut self.player, stage.player);
+    }
+}
+
+/// A run, and the same run with a change.
+#[derive(Debug)]
+pub(crate) struct Pair {
+    /// The original run, which other changes are applied to.
+    pub(crate) original: RunSource,
+    /// The world at its end, before it settles.
+    pub(crate) original_end: World,
+    pub(crate) change: Change,
+    /// The index of the first action that the user has added to both runs, if there is one.
+    pub(crate) sequel: Option<usize>,
+    /// The number of the user's further actions for which the answer is being renewed.
+    pub(crate) actions_being_added: usize,
+    /// The worlds in which the original and the changed run begin.
+    pub(crate) starts: [World; 2],
+    /// The original and the changed run, as the stage plays them.
+    pub(crate) runs: [SettledRun; 2],
+    /// The session of the run that is not on the stage.
+    pub(crate) hidden: Session,
+    pub(crate) model: PairModel,
+    /// The change as a question.
+    pub(crate) question: String,
+    /// The sentence for the actions from `sequel` on.
+    pub(crate) sequel_sentence: Option<String>,
+    pub(crate) answer: Answer,
+    /// The position that the link of the comparison shows, if it shows one run.
+    pub(crate) opens_at: Option<u64>,
+}
+
+impl Pair {
+    /// Settles both runs and their `sessions`, and compares them. Returns the pair, and the session of the
+    /// original, which the pair treats as the run on the stage. The changed run is in `hidden`: at
+    /// `wanted.shown` if that refers to the changed run, and otherwise at its end.
+    pub(crate) async fn new(
+        original: RunSource,
+        wanted: &LinkedWhatIf,
+        prepared: Option<&Question>,
+        script: &Script,
+        repeated: &Repeated,
+        mut sessions: [Box<Session>; 2],
+        meter: &Meter,
+    ) -> (Self, Session) {
+        let changed = RunSource::new(repeated.run.clone());
+        let runs = [
+            SettledRun::new(&original, &script.world, &script.lost_majorities, meter).await,
+            SettledRun::new(&changed, &repeated.world, &repeated.lost_majorities, meter).await,
+        ];
+        let sides = runs.each_ref();
+        let change = wanted.change.clone();
+        let shown = usize::from(wanted.shows_changed);
+        let starts = [script.start.clone(), repeated.start.clone()];
+        for (session, run) in sessions.iter_mut().zip(sides) {
+            session.player.extend_to(&run.source.with_replies, meter, |_| {}).await;
+            session.player.show_position(u64::MAX, meter).await;
+        }
+        let players = sessions.each_ref().map(|session| &session.player);
+        let opens_at = match wanted.shown {
+            Some(moment) => Some(
+                position_of(moment, &runs[shown].source.with_replies, players[shown], meter).await,
+            ),
+            None => None,
+        };
+        let model = PairModel {
+            names: ["original".to_owned(), change.label()],
+            settings: settings(&change, &original.run),
+            line: change.line(&original.run).map(|line| line.to_string()),
+            last_step: prepared.map(|it| {
+                format!("Both runs leave the talk {}, and then settle.", it.what_if.moment)
+            }),
+            shows_changed: false,
+            end: runs[0].source.run.end,
+            warnings: remarks::warnings(&original.run, repeated, players[1]),
+            scoreboard: Scoreboard::new(sides),
+            remarks: remarks::all(&change, &original.run, repeated, sides),
+            note: change.row().map_or("", |kind| kind.note),
+        };
+        let answer = if let Some(Question { what_if, .. }) = prepared {
+            Box::pin(Answer::prepared(what_if, script, repeated, &model, meter)).await
+        } else {
+            let mut verdict = Verdict::new(sides, &model.scoreboard, remarks::refusal(repeated));
+            if !verdict.is_harmful {
+                let warnings = model.warnings.iter().filter(|it| **it != verdict.sentence);
+                verdict.details.extend(warnings.cloned());
+            }
+            let second_part = wanted.sequel.and_then(|first| original.run.inputs.get(first));
+            if let (Some(action), Some(sight)) = (second_part, &verdict.sight)
+                && sight.ends[0].0 < action.at
+            {
+                verdict.details.push(BEFORE_SEQUEL.to_owned());
+            }
+            verdict.details.extend(remarks::skipped_sequel(repeated, wanted.sequel));
+            Box::pin(Answer::from_verdict(verdict, &change, sides, players, &model, meter)).await
+        };
+        let [on_stage, mut hidden] = sessions;
+        if wanted.shows_changed
+            && let Some(position) = opens_at
+        {
+            hidden.player.show_position(position, meter).await;
+        }
+        let pair = Self {
+            question: short(&change.question(&original.run), MAX_LABEL_CHARS),
+            sequel_sentence: wanted.sequel.and_then(|first| remarks::sequel(script, first)),
+            original,
+            original_end: script.world.clone(),
+            change,
+            sequel: wanted.sequel,
+            actions_being_added: 0,
+            starts,
+            runs,
+            hidden: *hidden,
+            model,
+            answer,
+            opens_at,
+        };
+        (pair, *on_stage)
+    }
+
+    /// Returns the settled worlds of the original and of the changed run.
+    pub(crate) fn settled_worlds(&self) -> [&World; 2] {
+        self.runs.each_ref().map(|run| &run.world)
+    }
+
+    /// Returns the run on the stage.
+    pub(crate) fn shown(&self) -> &RunSource {
+        &self.runs[usize::from(self.model.shows_changed)].source
+    }
+
+    /// Returns the inputs that restart the publishers stopped for settling.
+    pub(crate) fn inputs_to_resume(&self, player: &Player) -> Vec<Input> {
+        let mut inputs = Vec::new();
+        for stop in &self.runs[usize::from(self.model.shows_changed)].stops {
+            if let Input::SetBehaviour { client, .. } = &stop.input
+                && player.playback().inputs().contains(stop)
+            {
+                inputs.push(Input::ChangeSetting {
+                    client: client.clone(),
+                    setting: "limit".to_owned(),
+                    value: "none".to_owned(),
+                });
+            }
+        }
+        inputs
+    }
+
+    pub(crate) fn switch(&mut self, stage: &mut OnStage<'_>) {
+        self.hidden.exchange(stage);
+        self.model.shows_changed = !self.model.shows_changed;
+        self.model.end = self.shown().run.end;
+    }
+
+    /// Returns a link to both runs, and to a moment of the one on the stage or else to the slide.
+    pub(crate) fn link(&self, shown: Option<RecordedMoment>) -> SavedRun {
+        let mut what_if =
+            LinkedWhatIf::new(self.change.clone()).with_outcomes(self.settled_worlds());
+        what_if.shows_changed = self.model.shows_changed;
+        what_if.shown = shown;
+        what_if.sequel = self.sequel;
+        let mut link = self.original.link();
+        link.what_if = Some(what_if);
+        link
+    }
+}
+
+/// Returns the position of a saved moment in the run that a player has. The saved position counts only if it
+/// has the saved time.
+async fn position_of(
+    moment: RecordedMoment,
+    run: &RecordedRun,
+    player: &Player,
+    meter: &Meter,
+) -> u64 {
+    let Some(at) = moment.at else { return moment.position };
+    // `world_at` stops at the time or at the position, whichever comes first.
+    let world = player.world_at(run, at, moment.position, meter).await;
+    if world.now() == at && (moment.is_tied || !RecordedMoment::now(&world).is_tied) {
+        return world.position();
+    }
+    player.world_at(run, at, u64::MAX, meter).await.position()
+}
+
+/// Returns the setting that is changed, with its value in the original and in the changed run.
+fn settings(change: &Change, run: &RecordedRun) -> [String; 2] {
+    let Some(kind) = change.row() else { return Default::default() };
+    let offer = kind.offers(run).into_iter().find(|offer| offer.target == change.target);
+    let before: Vec<String> =
+        offer.iter().flat_map(|it| &it.values).map(|value| kind.format(value)).collect();
+    let before = short(&before.join(", then "), MAX_LABEL_CHARS);
+    if before.is_empty() || kind.changes_action() {
+        return Default::default();
+    }
+    let values = [before, kind.format(&change.value)];
+    if kind.name == kinds::REPLICAS.name {
+        return values.map(|value| format!("{}: {}", kind.title, value.replace('R', "")));
+    }
+    values.map(|value| format!("{}: {value}", kind.title))
+}

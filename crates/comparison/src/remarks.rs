@@ -1,0 +1,203 @@
+//! The sentences beside the scoreboard: the server's refusal, what else had to change, and the actions that
+//! failed or no longer apply.
+
+use windtunnel_captions::describe_input;
+use windtunnel_engine::world::Input;
+use windtunnel_player::{Player, describe_library_change};
+use windtunnel_text::{list, short};
+use windtunnel_what_if::{
+    CHANGES, Change, Configured, OtherLeader, RecordedRun, Remark, RemarkKind, Repeated, Script,
+    is_lookup,
+};
+
+use crate::menu::MAX_LABEL_CHARS;
+use crate::settled::SettledRun;
+
+/// The sentence for all actions that have followed a role to another process.
+const MOVED: &str =
+    "Some actions target different servers or apps because their roles differ in this run.";
+
+/// Returns the sentences that stand above the numbers. `changed` is the player of the changed run.
+pub(crate) fn warnings(
+    original: &RecordedRun,
+    repeated: &Repeated,
+    changed: &Player,
+) -> Vec<String> {
+    let mut sentences = Vec::from_iter(refusal(repeated));
+    if let Some(remark @ Remark { kind: RemarkKind::Failed(error), .. }) =
+        first_failure(&repeated.remarks)
+    {
+        let action = action_words(original, remark).unwrap_or_else(|| "the setup".to_owned());
+        sentences.push(match failure_reason(original, repeated, remark, changed) {
+            Some(reason) => format!("In the changed run, {action} fails. {reason}"),
+            None => format!("In the changed run, {action} fails: {error}."),
+        });
+    }
+    let missed = repeated.remarks.iter().find_map(|remark| match &remark.kind {
+        RemarkKind::MissesReplicas { server, stream } => Some(format!(
+            "In the changed run, {server} happens to hold no replica of {stream}, so its fault misses \
+             the stream. It could as well have hit a server that holds one."
+        )),
+        _ => None,
+    });
+    sentences.extend(missed);
+    sentences
+}
+
+/// Returns the sentence for a configuration that the server refuses only in the changed run.
+pub(crate) fn refusal(repeated: &Repeated) -> Option<String> {
+    let RemarkKind::Refused { configured, why } = &first_failure(&repeated.remarks)?.kind else {
+        return None;
+    };
+    let what = match configured {
+        Configured::Stream(name) => format!("the configuration of {name}"),
+        Configured::Consumer { name: Some(name), .. } => format!("the consumer {name}"),
+        Configured::Consumer { stream, name: None } => format!("a consumer of {stream}"),
+    };
+    Some(format!("The server rejects {what}: “{why}”."))
+}
+
+/// Returns the sentence for the actions that the user has added to both runs, from the index `first` on.
+pub(crate) fn sequel(script: &Script, first: usize) -> Option<String> {
+    let actions = script.inputs_by_role(first).filter(|input| !is_lookup(input));
+    let clauses: Vec<String> =
+        actions.take(MAX_ACTION_REMARKS).map(|input| describe_input(&input)).collect();
+    if clauses.is_empty() {
+        return None;
+    }
+    Some(format!("And then, in both runs, {}.", short(&clauses.join(", then "), MAX_LABEL_CHARS)))
+}
+
+/// Returns the sentence for the first of those actions that the changed run has to leave out.
+pub(crate) fn skipped_sequel(repeated: &Repeated, first: Option<usize>) -> Option<String> {
+    let first = first?;
+    repeated.remarks.iter().find_map(|remark| match &remark.kind {
+        RemarkKind::Skipped(why) if remark.action >= Some(first) => {
+            Some(format!("The changed run has to leave out an added action: {why}."))
+        }
+        _ => None,
+    })
+}
+
+/// If the server refused a configuration, returns that remark, because the refusal explains all later
+/// failures. Otherwise returns the remark about the first call that failed.
+fn first_failure(remarks: &[Remark]) -> Option<&Remark> {
+    let refused = remarks.iter().find(|it| matches!(it.kind, RemarkKind::Refused { .. }));
+    refused.or_else(|| remarks.iter().find(|it| matches!(it.kind, RemarkKind::Failed(_))))
+}
+
+fn failure_reason(
+    original: &RecordedRun,
+    repeated: &Repeated,
+    remark: &Remark,
+    changed: &Player,
+) -> Option<String> {
+    let action = remark.action?;
+    let Input::Call { client, .. } = &original.inputs.get(action)?.input else { return None };
+    let op = *repeated.operations.get(&action)?;
+    Some(changed.playback().failure_diagnosis(client, op)?.statement.replace('`', ""))
+}
+
+/// Returns the action of a remark in quotes; none if the remark is about the setup.
+fn action_words(original: &RecordedRun, remark: &Remark) -> Option<String> {
+    let logged = original.inputs.get(remark.action?)?;
+    Some(format!("“{}”", describe_input(&logged.input)))
+}
+
+/// Returns the sentences for `PairModel::remarks`, which complement `warnings`. `runs` are the original and
+/// the changed run, settled.
+pub(crate) fn all(
+    change: &Change,
+    original: &RecordedRun,
+    repeated: &Repeated,
+    runs: [&SettledRun; 2],
+) -> Vec<String> {
+    let mut sentences = following_settings(change, runs);
+    sentences.extend(hit_servers(&repeated.remarks));
+    sentences.extend(for_actions(original, &repeated.remarks));
+    sentences.extend(other_leaders(&repeated.other_leaders));
+    sentences
+}
+
+/// The most actions that are named. In a long run, thousands can go another way.
+const MAX_ACTION_REMARKS: usize = 30;
+
+/// Returns a sentence for each side effect of `change`: a cluster has another number of servers, or another
+/// setting of the same target differs too.
+fn following_settings(change: &Change, sides: [&SettledRun; 2]) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let [before, after] = sides.map(|side| &side.source.run.topology.clusters);
+    for (old, new) in before.iter().zip(after).filter(|(old, new)| old.servers != new.servers) {
+        sentences.push(format!(
+            "To fit these replicas, {} has {} servers, not {}.",
+            new.name,
+            new.servers.len(),
+            old.servers.len()
+        ));
+    }
+    for kind in CHANGES.iter().filter(|kind| kind.name != change.kind) {
+        if let [Some(before), Some(after)] =
+            sides.map(|side| kind.value_in(&side.world, &change.target))
+            && before != after
+        {
+            let name = kind.api_name().unwrap_or(kind.name);
+            let [before, after] = [before, after].map(|value| kind.format(&value));
+            sentences.push(format!("{name} also changes, from {before} to {after}."));
+        }
+    }
+    sentences
+}
+
+/// Returns the sentence that names the streams whose first leader differs, although that was not asked for.
+fn other_leaders(others: &[OtherLeader]) -> Option<String> {
+    let clause = |OtherLeader { stream, original, changed }: &OtherLeader| {
+        format!("{changed} leads {stream} at first (originally {original})")
+    };
+    let clauses: Vec<String> = others.iter().map(clause).collect();
+    (!clauses.is_empty()).then(|| format!("In the changed run, {}.", list(&clauses)))
+}
+
+/// Returns the sentence that names the servers which a change has chosen by their roles.
+fn hit_servers(remarks: &[Remark]) -> Option<String> {
+    let hit = remarks.iter().filter_map(|remark| match &remark.kind {
+        RemarkKind::Redirected(name) => Some(name.split_once('/')?.1.to_owned()),
+        _ => None,
+    });
+    let mut servers: Vec<String> = hit.collect();
+    servers.sort();
+    (!servers.is_empty()).then(|| format!("The fault hits {}.", list(&servers)))
+}
+
+/// Returns a sentence for each action that went differently in the changed run, without duplicates. The
+/// sentence for actions that only hit other processes (`MOVED`) comes last.
+fn for_actions(original: &RecordedRun, remarks: &[Remark]) -> Vec<String> {
+    let warned = first_failure(remarks);
+    let mut remarks: Vec<&Remark> = remarks.iter().filter(|it| Some(*it) != warned).collect();
+    remarks.sort_by_key(|remark| matches!(remark.kind, RemarkKind::Moved(_)));
+    let mut sentences: Vec<String> = Vec::new();
+    for remark in remarks {
+        let action = action_words(original, remark).unwrap_or_else(|| "A setup request".to_owned());
+        let sentence = match &remark.kind {
+            RemarkKind::Skipped(why) => format!("{action} no longer applies: {why}."),
+            RemarkKind::Failed(why) | RemarkKind::Refused { why, .. } => {
+                format!("{action} fails: {why}.")
+            }
+            RemarkKind::NeedlessRetry => {
+                format!("{action} is acknowledged, so it is not retried.")
+            }
+            RemarkKind::Redirected(_) | RemarkKind::MissesReplicas { .. } => continue,
+            RemarkKind::Overridden => format!("{action} no longer changes this setting."),
+            RemarkKind::OtherLibrary(change) => describe_library_change(change),
+            RemarkKind::Moved(_) => MOVED.to_owned(),
+        };
+        if sentences.contains(&sentence) {
+            continue;
+        }
+        if sentences.len() == MAX_ACTION_REMARKS {
+            sentences.push("Other actions also differ but are not listed.".to_owned());
+            break;
+        }
+        sentences.push(sentence);
+    }
+    sentences
+}

@@ -1,0 +1,156 @@
+//! The rows for the keys for which built-in electors compete: who won, and who lost a key without noticing.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use windtunnel_engine::client::Behaviour;
+use windtunnel_engine::client::app_config::Job;
+use windtunnel_engine::kernel::Time;
+use windtunnel_engine::world::World;
+use windtunnel_engine::world::results::{
+    HistoryPoint, PublishOutcome, StreamAddress, TrackedMessage,
+};
+
+use super::reading::{Measured, Readings, RowSubject, RowValue, sums};
+use super::times::WAIT_RESOLUTION;
+use crate::settled::SettledRun;
+
+/// The value of a lock that has had only one owner.
+pub(super) const NO_TAKEOVER: &str = "no takeover";
+
+/// The history of a key that serves as a lock.
+#[derive(Debug)]
+pub(super) struct Lock {
+    /// The stream of its bucket.
+    pub(super) stream: StreamAddress,
+    first_owner: Arc<str>,
+    last_owner: Arc<str>,
+    /// The times of the last write of the first owner, and of the first write of the next.
+    takeover: Option<(Time, Time)>,
+}
+
+/// A write of an elector.
+struct Write<'a> {
+    app: &'a Arc<str>,
+    message: &'a TrackedMessage,
+}
+
+/// The loss of a lock by an app which believed that it still held it.
+struct UnnoticedLoss<'a> {
+    app: &'a Arc<str>,
+    /// The moment at which another app got the lock meanwhile, or else at which the key was removed.
+    moment: HistoryPoint,
+}
+
+/// Returns the locks that someone has owned.
+pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
+    let mut by_key: BTreeMap<(StreamAddress, &str), Vec<Write<'_>>> = BTreeMap::new();
+    for write in writes(run).into_iter().filter(|write| write.message.is_acknowledged()) {
+        if let Some(place) = write.message.originals().next() {
+            by_key.entry((place.stream.address(), &place.subject)).or_default().push(write);
+        }
+    }
+    let mut locks = Vec::new();
+    for ((stream, _), writes) in by_key {
+        let Some((first, last)) = writes.first().zip(writes.last()) else { continue };
+        let handover = writes.iter().zip(&writes[1..]).find(|(old, new)| old.app != new.app);
+        locks.push(Lock {
+            stream,
+            first_owner: Arc::clone(first.app),
+            last_owner: Arc::clone(last.app),
+            takeover: handover
+                .map(|(old, new)| (old.message.published.at, new.message.published.at)),
+        });
+    }
+    locks
+}
+
+pub(super) fn first_owners(run: &SettledRun) -> Readings {
+    read_locks(run, |lock| RowValue::Text(lock.first_owner.to_string()))
+}
+
+pub(super) fn last_owners(run: &SettledRun) -> Readings {
+    read_locks(run, |lock| RowValue::Text(lock.last_owner.to_string()))
+}
+
+pub(super) fn takeovers(run: &SettledRun) -> Readings {
+    read_locks(run, |lock| match lock.takeover {
+        Some((from, to)) => RowValue::Time(Measured {
+            length: to.since(from),
+            from: Some(from),
+            resolution: WAIT_RESOLUTION,
+            is_open: false,
+            at: None,
+        }),
+        None => RowValue::Text(NO_TAKEOVER.to_owned()),
+    })
+}
+
+/// Returns the only owner that a lock has had, if that app does not run.
+pub(super) fn stopped_owner(run: &SettledRun) -> Option<Arc<str>> {
+    let is_stopped = |app: &str| run.world.process(app).is_some_and(|it| !run.world.is_up(it));
+    let lock = find(run).into_iter().find(|it| it.takeover.is_none() && is_stopped(&it.last_owner));
+    Some(lock?.last_owner)
+}
+
+/// Counts the unnoticed losses of each app.
+pub(super) fn unnoticed_losses(run: &SettledRun) -> Readings {
+    sums(losses(run).into_iter().map(|loss| (RowSubject::App(Arc::clone(loss.app)), 1)))
+}
+
+pub(super) fn last_unnoticed_loss(run: &SettledRun) -> Option<HistoryPoint> {
+    losses(run).into_iter().map(|loss| loss.moment).max()
+}
+
+/// Returns a loss for each renewal that was rejected because the app's key was gone.
+fn losses(run: &SettledRun) -> Vec<UnnoticedLoss<'_>> {
+    let writes = writes(run);
+    let mut losses = Vec::new();
+    let mut previous: BTreeMap<&str, usize> = BTreeMap::new();
+    for (index, Write { app, message }) in writes.iter().enumerate() {
+        let Some(own_index) = previous.insert(app, index) else { continue };
+        let own = writes[own_index].message;
+        // An app that has crashed or stepped down knows that it does not lead, and tries a create.
+        let renewed = own.originals().filter(|it| message.expected_subject_seq == Some(it.id.seq));
+        let mut removals = renewed.filter_map(|place| Some(place.removal.as_ref()?.moment));
+        if matches!(message.outcome, PublishOutcome::Rejected(_))
+            && own.is_acknowledged()
+            && let Some(removed) = removals.find(|moment| *moment < message.answered)
+        {
+            let mut rivals = writes[own_index + 1..index].iter().map(|write| write.message);
+            let takeover = rivals.find(|it| it.subject == own.subject && it.is_acknowledged());
+            losses.push(UnnoticedLoss { app, moment: takeover.map_or(removed, |it| it.answered) });
+        }
+    }
+    losses
+}
+
+/// Returns a value for each bucket with a lock. Of several locks in a bucket, it describes the last.
+fn read_locks(run: &SettledRun, value: impl Fn(&Lock) -> RowValue) -> Readings {
+    find(run).iter().map(|lock| (RowSubject::Stream(lock.stream.clone()), value(lock))).collect()
+}
+
+/// Returns the writes of all electors, oldest first.
+fn writes(run: &SettledRun) -> Vec<Write<'_>> {
+    let electors = electors(&run.world);
+    let mut writes = Vec::new();
+    for message in run.messages() {
+        if let Some(app) = message.client.as_ref().filter(|app| electors.contains(&&***app)) {
+            writes.push(Write { app, message });
+        }
+    }
+    writes.reverse();
+    writes
+}
+
+fn electors(world: &World) -> Vec<&str> {
+    let mut electors = Vec::new();
+    for (process, _, client) in world.clients() {
+        if let Some(Behaviour::Kv(settings)) = client.app().map(|app| &**app.behaviour())
+            && settings.job == Job::Elector
+        {
+            electors.push(world.name(process));
+        }
+    }
+    electors
+}

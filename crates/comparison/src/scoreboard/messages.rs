@@ -1,0 +1,123 @@
+//! The rows that count messages by stream. If rows have the label of a count in *Results*, they add up to
+//! that count, except that a message counts once for each stream in which it was harmed, as in the badges.
+
+use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
+use windtunnel_engine::world::results::{
+    Count, HistoryPoint, PublishOutcome, RemovalCause, StreamAddress, TrackedMessage,
+};
+
+use super::locks;
+use super::reading::{Readings, RowSubject, RowValue, sums, total};
+use crate::settled::SettledRun;
+
+/// Splits one count of the results by stream. A message goes under `Subject::Run` if its stream is unknown,
+/// or if the count is about a failover, which concerns two streams.
+pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
+    let mut parts: Vec<(StreamAddress, u64)> = Vec::new();
+    if Count::HARM.contains(&count)
+        && !Count::FAILOVER.contains(&count)
+        && !matches!(count, Count::Lost | Count::LostButCopied)
+    {
+        let harmed = run.world.harmed_streams();
+        parts.extend(
+            harmed.map(|(stream, _)| (stream.address(), run.world.harm_total(count, stream))),
+        );
+    } else if !Count::FAILOVER.contains(&count) {
+        for message in run.results.entries(count).map(|entry| entry.message) {
+            let stored_in = message.originals().next().map(|place| &place.stream);
+            parts.extend(stored_in.or(message.target.as_ref()).map(|it| (it.address(), 1)));
+        }
+    }
+    let known: u64 = parts.iter().map(|(_, number)| number).sum();
+    let unknown = run.results.count(count).saturating_sub(known);
+    let parts = parts.into_iter().map(|(stream, number)| (RowSubject::Stream(stream), number));
+    let readings = sums(parts.chain([(RowSubject::Run, unknown)]));
+    let is_routine = matches!(count, Count::Acknowledged | Count::Rejected | Count::StillOpen);
+    if is_routine { without_stores(without_locks(run, readings)) } else { readings }
+}
+
+pub(super) fn last_rejection(run: &SettledRun) -> Option<HistoryPoint> {
+    run.results.entries(Count::Rejected).map(|entry| entry.moment).max()
+}
+
+/// Returns the number of messages of which any attempt was rejected. The results count only the last one.
+pub(super) fn ever_rejected(run: &SettledRun) -> usize {
+    let was_rejected = |message: &&TrackedMessage| {
+        let mut outcomes =
+            message.earlier_outcomes.iter().map(|it| &it.outcome).chain([&message.outcome]);
+        outcomes.any(|it| matches!(it, PublishOutcome::Rejected(_)))
+    };
+    run.messages().filter(was_rejected).count()
+}
+
+/// Returns the unanswered messages, with the number of those that were stored anyway.
+pub(super) fn unanswered(run: &SettledRun) -> Readings {
+    let stored = by_stream(run, Count::StoredAnyway);
+    let mut readings = by_stream(run, Count::Unanswered);
+    for (subject, value) in &mut readings {
+        if let RowValue::Count(count @ 1..) = *value {
+            let stored = stored.get(subject).unwrap_or(&RowValue::Count(0)).format();
+            *value = RowValue::Remarked(count, format!("{stored} stored anyway"));
+        }
+    }
+    readings
+}
+
+/// Leaves out the buckets that serve as locks. An elector writes on each turn, and the write is rejected
+/// unless that elector leads, so the counts of such a bucket only show how long the run was.
+fn without_locks(run: &SettledRun, mut readings: Readings) -> Readings {
+    for lock in locks::find(run) {
+        readings.remove(&RowSubject::Stream(lock.stream));
+    }
+    readings
+}
+
+/// Leaves out the object stores, whose messages are chunks. Their number says nothing about the objects.
+fn without_stores(mut readings: Readings) -> Readings {
+    readings.retain(|subject, _| {
+        let RowSubject::Stream(stream) = subject else { return true };
+        !matches!(BucketKind::from_stream_name(&stream.name), Some(BucketKind::Store(_)))
+    });
+    readings
+}
+
+pub(super) fn never_sent(run: &SettledRun) -> Readings {
+    sums(run.world.clients().map(|(.., client)| (RowSubject::Run, client.messages_not_sent())))
+}
+
+/// Returns the number of messages that were rejected, unanswered or never sent.
+pub(super) fn unconfirmed(run: &SettledRun) -> u64 {
+    [by_stream(run, Count::Rejected), unanswered(run), never_sent(run)].iter().map(total).sum()
+}
+
+pub(super) fn removed_by_limit(run: &SettledRun) -> Readings {
+    let mut removals = Vec::new();
+    for stream in run.world.streams().iter().map(|stream| stream.key()) {
+        for (cause, number) in run.world.stream_log(&stream).iter().flat_map(|log| &log.removed) {
+            if matches!(cause, RemovalCause::Limit(_)) {
+                removals.push((RowSubject::Stream(stream.address()), *number));
+            }
+        }
+    }
+    without_locks(run, sums(removals))
+}
+
+pub(super) fn held(run: &SettledRun) -> Readings {
+    let streams = run.world.streams();
+    let held = streams.iter().filter_map(|stream| {
+        Some((RowSubject::Stream(stream.address()), stream.best()?.stream.store().len()))
+    });
+    without_stores(without_locks(run, sums(held)))
+}
+
+/// Returns the number of chunks in each object store that belong to no object.
+pub(super) fn orphaned_chunks(run: &SettledRun) -> Readings {
+    let mut uploads = Vec::new();
+    for stream in run.world.streams().iter().filter(|stream| stream.name.starts_with("OBJ_")) {
+        let Some(replica) = stream.best() else { continue };
+        for upload in ObjectStore::whole(replica.stream).orphans {
+            uploads.push((RowSubject::Stream(stream.address()), upload.chunks.len() as u64));
+        }
+    }
+    sums(uploads)
+}

@@ -1,0 +1,334 @@
+//! The rows of the scoreboard, in their order. Each has a label, a function of one run, and the words for a
+//! difference.
+
+use windtunnel_engine::world::results::{Count, HistoryPoint};
+
+use super::reading::{Readings, RowSubject, RowValue};
+use super::wording::{Rank, TimeWording, Wording};
+use super::{causes, consumers, locks, messages, reads, times, unfinished};
+use crate::settled::SettledRun;
+
+/// The kinds of rows that are shown by different rules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Group {
+    /// Stopped or unfinished work at the end. Shown even if it is equal, unless it is zero.
+    Unfinished,
+    /// A stream, consumer or app that cannot go on at the end. Shown like [`Self::Unfinished`], and in red.
+    Outage,
+    /// Lost, missed or repeated work. Shown like [`Self::Unfinished`], and in red.
+    Damage,
+    /// Shown only if the runs differ.
+    Other,
+    /// Never shown in the table, whose rows for each consumer say the same. A sentence needs the total.
+    Total,
+}
+
+/// A row of the scoreboard.
+pub(super) struct Row {
+    pub(super) group: Group,
+    pub(super) label: &'static str,
+    pub(super) read: Read,
+    /// The value for a subject that only the other run has a reading for.
+    pub(super) absent: RowValue,
+    /// The importance of a difference. Among rows of one rank, the first counts most.
+    pub(super) rank: Rank,
+    pub(super) wording: Wording,
+    /// Returns the sentence that says why a run has its value, if the record knows.
+    pub(super) cause: Cause,
+    /// The event after which the value can be seen, if the end of a run no longer shows it.
+    pub(super) event: Option<Event>,
+}
+
+/// An event in a run.
+#[derive(Clone, Copy)]
+pub(super) struct Event {
+    /// The words that follow "just after".
+    pub(super) words: &'static str,
+    /// Returns the moment at which it last happened.
+    pub(super) find: fn(&SettledRun) -> Option<HistoryPoint>,
+}
+
+type Read = fn(&SettledRun) -> Readings;
+type Cause = fn(&SettledRun, &RowSubject) -> Option<String>;
+
+impl Row {
+    const fn told(mut self, rank: Rank, wording: Wording) -> Self {
+        self.rank = rank;
+        self.wording = wording;
+        self
+    }
+
+    /// Tells the row as a number of messages.
+    const fn counting(self, rank: Rank, predicate: &'static str) -> Self {
+        self.told(rank, Wording::Count { noun: None, predicate })
+    }
+
+    /// Tells the row as a number of other things.
+    const fn counting_as(self, rank: Rank, noun: &'static str, predicate: &'static str) -> Self {
+        self.told(rank, Wording::Count { noun: Some(noun), predicate })
+    }
+
+    const fn because(mut self, cause: Cause) -> Self {
+        self.cause = cause;
+        self
+    }
+
+    const fn seen_after(mut self, event: Event) -> Self {
+        self.event = Some(event);
+        self
+    }
+}
+
+const fn row(group: Group, label: &'static str, read: Read, absent: RowValue) -> Row {
+    let (rank, wording) = (Rank::Detail, Wording::Untold);
+    Row { group, label, read, absent, rank, wording, cause: |_, _| None, event: None }
+}
+
+const fn stopped(label: &'static str, read: Read) -> Row {
+    row(Group::Unfinished, label, read, RowValue::Flag(false))
+}
+
+const fn outage(label: &'static str, read: Read, wording: Wording) -> Row {
+    row(Group::Outage, label, read, RowValue::Flag(false)).told(Rank::Stop, wording)
+}
+
+const fn open(label: &'static str, read: Read) -> Row {
+    row(Group::Unfinished, label, read, RowValue::Count(0))
+}
+
+const fn damage(label: &'static str, read: Read) -> Row {
+    row(Group::Damage, label, read, RowValue::Count(0))
+}
+
+const fn count(label: &'static str, read: Read) -> Row {
+    row(Group::Other, label, read, RowValue::Count(0))
+}
+
+const fn flag(label: &'static str, read: Read) -> Row {
+    row(Group::Other, label, read, RowValue::Flag(false))
+}
+
+const fn measure(label: &'static str, read: Read) -> Row {
+    row(Group::Other, label, read, RowValue::Missing)
+}
+
+const fn time(label: &'static str, read: Read, rank: Rank, words: TimeWording) -> Row {
+    measure(label, read).told(rank, Wording::Time(words))
+}
+
+/// Returns a row that has the label and the numbers of a count of *Results*.
+macro_rules! results {
+    (damage, $count:ident) => {
+        damage(Count::$count.label(), |run| messages::by_stream(run, Count::$count))
+            .because(|run, subject| causes::harm(run, Count::$count, subject))
+    };
+    ($row:ident, $count:ident) => {
+        $row(Count::$count.label(), |run| messages::by_stream(run, Count::$count))
+    };
+}
+
+/// The label of the row whose short times are those of elections.
+pub(super) const WITHOUT_LEADER: &str = "Longest time without a leader";
+/// The labels of the rows for the messages that each consumer has finished, and for the slowest of them.
+pub(super) const FINISHED: &str = "Processed";
+pub(super) const UNTIL_DONE: &str = "Longest time until a message was processed";
+
+const GONE: Wording = Wording::Flag {
+    clauses: ["{name} still exists at the end", "{name} is gone at the end"],
+    instead: ["still existing", "being gone"],
+    plates: ["still exists", "gone"],
+};
+const OUT_OF_SERVICE: Wording = Wording::Flag {
+    clauses: ["{name} is working at the end", "{name} is out of service at the end"],
+    instead: ["working", "out of service"],
+    plates: ["working", "out of service"],
+};
+const BLOCKED: Wording = Wording::Flag {
+    clauses: ["{name} can deliver at the end", "{name} is blocked by missing acks at the end"],
+    instead: ["being able to deliver", "being blocked by missing acks"],
+    plates: ["not blocked", "blocked"],
+};
+const STUCK: Wording = Wording::Flag {
+    clauses: ["{name} is able to work at the end", "{name} is stuck at the end"],
+    instead: ["able to work", "stuck"],
+    plates: ["able to work", "stuck"],
+};
+const MINORITY: Wording = Wording::Flag {
+    clauses: [
+        "{name} always has enough running servers",
+        "{name} has too few running servers for a time",
+    ],
+    instead: ["always enough", "too few for a time"],
+    plates: ["enough servers", "too few servers for a time"],
+};
+const CONFIRMED: Wording = Wording::Achieved {
+    predicate: "{is} confirmed to the sender",
+    shortfall: messages::unconfirmed,
+};
+const PROCESSED: Wording =
+    Wording::Achieved { predicate: "{is} processed", shortfall: consumers::unprocessed };
+const LOCK_LOSS: Wording = Wording::Times {
+    clause: "a lock is lost unnoticed",
+    never: "no lock is lost unnoticed",
+    plate: "lock lost unnoticed",
+};
+const CRASHES: Wording = Wording::Times {
+    clause: "a worker crashes during a task",
+    never: "no worker crashes during a task",
+    plate: "a worker crashes",
+};
+const NO_LEADER: TimeWording = TimeWording {
+    clause: "{name} has no working leader",
+    preposition: "for",
+    never: "no stream is ever without a leader",
+    plate: "without a leader",
+    beginning: "the outage began",
+};
+const INTERRUPTION: TimeWording = TimeWording {
+    clause: "publishing is interrupted",
+    preposition: "for",
+    never: "publishing is never interrupted",
+    plate: "interrupted",
+    beginning: "the interruption began",
+};
+const WAIT: TimeWording = TimeWording {
+    clause: "the slowest {message} is processed",
+    preposition: "after",
+    never: "",
+    plate: "processed",
+    beginning: "the slowest message was published",
+};
+const GIVING_UP: TimeWording = TimeWording {
+    clause: "the consumer gives up",
+    preposition: "after",
+    never: "",
+    plate: "given up",
+    beginning: "the message was published",
+};
+const LATENCY: TimeWording = TimeWording {
+    clause: "a typical publish is confirmed",
+    preposition: "after",
+    never: "",
+    plate: "confirmed",
+    beginning: "",
+};
+const TAKEOVER: TimeWording = TimeWording {
+    clause: "another app takes over the lock",
+    preposition: "after",
+    never: "no other app ever takes over the lock",
+    plate: "taken over",
+    beginning: "the first owner's last renewal",
+};
+const ANSWER: Wording = Wording::Value("{name} returns {}");
+
+/// All rows.
+pub(super) static ROWS: &[Row] = &[
+    // What is stopped or unfinished at the end.
+    stopped("Program still running, so counts can change", unfinished::programs),
+    outage("Stream gone with its servers at the end", unfinished::gone_streams, GONE),
+    outage("Stream stopped at the end", unfinished::streams, OUT_OF_SERVICE)
+        .because(causes::stopped_stream),
+    outage("Consumer stopped at the end", unfinished::consumers, OUT_OF_SERVICE),
+    stopped("Blocked by max ack pending at the end", unfinished::blocked_consumers)
+        .told(Rank::Work, BLOCKED),
+    outage("App stuck at the end", unfinished::apps, STUCK),
+    stopped("Still trying to publish at the end", unfinished::publishers),
+    stopped("Still busy when the run was cut off", unfinished::run),
+    results!(open, Unreachable).counting(Rank::Delay, "{is} out of reach at the end"),
+    results!(open, StillOpen).counting(Rank::Delay, "{is} still being published at the end"),
+    open("Still being redelivered at the end", unfinished::redeliveries)
+        .counting(Rank::Work, "keep{s} coming back"),
+    open("Still waiting for an ack at the end", unfinished::acks)
+        .counting(Rank::Delay, "{is} still unfinished at the end"),
+    open("Not yet delivered at the end", unfinished::backlog)
+        .counting(Rank::Delay, "{is} still undelivered at the end"),
+    open("Not yet copied at the end", unfinished::copies)
+        .counting(Rank::Delay, "{is} still to be copied at the end"),
+    // Damage.
+    results!(damage, Lost).counting(Rank::Loss, "{is} lost"),
+    results!(damage, LostButCopied).counting(Rank::Loss, "survive{s} only in a copy"),
+    results!(damage, DroppedAsDuplicate).counting(Rank::Loss, "{is} confirmed but not stored"),
+    results!(damage, RemovedUnread).counting(Rank::Loss, "{is} removed before being read"),
+    results!(damage, Undone).counting(Rank::Loss, "{is} removed before being processed"),
+    results!(damage, Missed).counting(Rank::Loss, "{is} missing from a copy"),
+    results!(damage, DoneTwice).counting(Rank::Duplicate, "{is} processed twice"),
+    results!(damage, StoredTwice)
+        .counting(Rank::Duplicate, "{is} stored twice")
+        .because(causes::retry),
+    results!(damage, GivenUp).counting(Rank::Loss, "{is} given up"),
+    results!(damage, LostUpdates).counting_as(Rank::Loss, "update", "{is} overwritten unseen"),
+    results!(damage, LeftBehind).counting(Rank::Loss, "{is} left behind by the failover"),
+    results!(damage, Repeated).counting(Rank::Duplicate, "{is} processed again"),
+    results!(damage, Diverged).counting_as(
+        Rank::Duplicate,
+        "sequence number",
+        "{is} given to two messages",
+    ),
+    results!(damage, Skipped).counting(Rank::Loss, "{is} skipped by the workers"),
+    damage("Orphaned chunks", messages::orphaned_chunks).counting_as(
+        Rank::Duplicate,
+        "chunk",
+        "{is} left over from a broken upload",
+    ),
+    damage("Undetected lock loss", locks::unnoticed_losses)
+        .told(Rank::Duplicate, LOCK_LOSS)
+        .because(|_, _| {
+            Some("Its key is gone while the app still believes that it holds the lock.".to_owned())
+        })
+        .seen_after(Event { words: "the lock was lost", find: locks::last_unnoticed_loss }),
+    // What became of the messages.
+    results!(count, Acknowledged).told(Rank::Work, CONFIRMED).because(causes::unconfirmed),
+    results!(count, Rejected)
+        .counting(Rank::Rejection, "{is} rejected")
+        .because(causes::rejection)
+        .seen_after(Event { words: "the rejection", find: messages::last_rejection }),
+    count(Count::Unanswered.label(), messages::unanswered)
+        .counting(Rank::Outage, "{is} left unanswered"),
+    results!(count, NoAckRequested).counting(Rank::Detail, "{is} sent without asking for an ack"),
+    count("Never sent (publisher blocked or gave up)", messages::never_sent)
+        .counting(Rank::Detail, "{is} held back by the sender"),
+    count("Removed by a limit", messages::removed_by_limit)
+        .counting(Rank::Detail, "{is} removed by a limit"),
+    measure("Stored at the end", messages::held)
+        .told(Rank::Detail, Wording::Value("{name} holds {} at the end"))
+        .because(causes::retention),
+    // What the consumers did.
+    measure(FINISHED, consumers::done).told(Rank::Answer, Wording::Value("{name} finishes {}")),
+    row(Group::Total, "Processed by any consumer", consumers::done_by_any, RowValue::Count(0))
+        .told(Rank::Work, PROCESSED),
+    measure(Count::DeliveredAgain.label(), consumers::redelivered)
+        .counting(Rank::Detail, "{is} delivered again"),
+    measure("Terminated", consumers::terminated).counting(Rank::Work, "{is} dropped by a worker"),
+    count("Worker crashes during a task", consumers::crashes).told(Rank::Outage, CRASHES),
+    // Times.
+    time(WITHOUT_LEADER, times::without_leader, Rank::Delay, NO_LEADER)
+        .because(|_, _| Some("Without one, a stream cannot store anything.".to_owned())),
+    time(
+        "Longest time in which publishes failed",
+        times::failed_publishes,
+        Rank::Outage,
+        INTERRUPTION,
+    )
+    .because(causes::interruption),
+    flag("Too few running replicas at some point", times::without_majority)
+        .told(Rank::Outage, MINORITY)
+        .seen_after(Event { words: "the outage began", find: times::longest_leader_loss }),
+    time(UNTIL_DONE, times::until_done, Rank::Delay, WAIT).because(causes::repetition),
+    time("Longest time to reach max deliver", times::until_given_up, Rank::Delay, GIVING_UP),
+    time("Typical publish latency", times::usual_publish, Rank::Delay, LATENCY),
+    // Answers to reads, and who won a race.
+    count("Failed requests, apart from publishes", reads::failures)
+        .counting_as(Rank::Work, "request", "fail{s}")
+        .seen_after(Event { words: "the request", find: reads::last_failure }),
+    measure("Fetched", reads::fetches).told(Rank::Answer, ANSWER),
+    measure("Read", reads::gets).told(Rank::Answer, ANSWER),
+    measure("History", reads::histories).told(Rank::Answer, ANSWER),
+    measure("First to get the lock", locks::first_owners)
+        .told(Rank::Outage, Wording::Value("{} gets the lock first")),
+    measure("Last to hold the lock", locks::last_owners)
+        .told(Rank::Answer, Wording::Value("{} is the last to hold the lock")),
+    time("Time from the last renewal to a takeover", locks::takeovers, Rank::Delay, TAKEOVER)
+        .because(|run, _| {
+            Some(format!("{} is down, and has never released it.", locks::stopped_owner(run)?))
+        }),
+];

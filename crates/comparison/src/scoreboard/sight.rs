@@ -1,0 +1,104 @@
+//! The moment at which the pictures of two runs show their difference, where their ends do not.
+
+use std::mem::discriminant;
+use std::sync::Arc;
+
+use windtunnel_engine::kernel::{Span, Time};
+use windtunnel_engine::world::results::{Count, Downtime};
+use windtunnel_query::format::spoken;
+
+use super::findings::Finding;
+use super::reading::RowValue;
+use super::wording::Wording;
+use crate::settled::SettledRun;
+
+const DURING_OUTAGE: &str = "Both runs during an outage of one of them";
+/// The time after an event at which both runs are shown, so that the other run has had its answer too.
+const TIME_AFTER_EVENT: Span = Span::millis(300);
+
+/// The time at which a replay stops, and a position at which it stops if that comes first.
+type End = (Time, u64);
+
+/// A moment of two runs.
+#[derive(Debug)]
+pub(crate) struct Sight {
+    /// The moment in words: "Both runs just after the rejection".
+    pub(crate) words: String,
+    /// The moment in the original and in the changed run.
+    pub(crate) ends: [End; 2],
+    /// The stream that has no leader in the worse run, if the moment was chosen for that.
+    pub(super) leaderless: Option<Arc<str>>,
+}
+
+/// Returns the moment at which a difference can be seen, unless that is the end. Harm stays in the picture,
+/// and only at the end has the better run recovered from the faults that both have had.
+pub(super) fn sight(finding: &Finding, runs: [&SettledRun; 2]) -> Option<Sight> {
+    let worse = finding.worse?;
+    if let (Wording::Time(words), [RowValue::Time(original), RowValue::Time(changed)]) =
+        (finding.row.wording, &finding.values)
+    {
+        // Halfway between the two lengths, the wait is over in one run only.
+        let offset = Span(original.length.0.midpoint(changed.length.0));
+        let (words, ends) = match (original.from, changed.from) {
+            (Some(original), Some(changed)) => (
+                format!("Both runs {} after {}", spoken(offset), words.beginning),
+                [original, changed].map(|from| (from + offset, u64::MAX)),
+            ),
+            _ => (
+                DURING_OUTAGE.to_owned(),
+                at_same_step(runs, worse, [original, changed][worse].from? + offset),
+            ),
+        };
+        return Some(Sight { words, ends, leaderless: None });
+    }
+    if finding.row.label == Count::Acknowledged.label() {
+        return during_own_outage(runs, worse);
+    }
+    let event = finding.row.event?;
+    let point = (event.find)(runs[worse])?;
+    let at = point.at + TIME_AFTER_EVENT;
+    let mut ends = [(at, u64::MAX); 2];
+    match runs[worse].source.run.inputs.iter().find(|it| it.position >= point.position) {
+        // The next action may remove what there is to see.
+        Some(next) if next.at <= at => ends[worse] = (next.at, next.position),
+        _ => ends = at_same_step(runs, worse, at),
+    }
+    Some(Sight { words: format!("Both runs just after {}", event.words), ends, leaderless: None })
+}
+
+/// Returns the middle of the longest time in which only the worse run has no leader, if that time has ended.
+fn during_own_outage(runs: [&SettledRun; 2], worse: usize) -> Option<Sight> {
+    let [own_gaps, other_gaps] =
+        [worse, 1 - worse].map(|it| runs[it].results.periods(Downtime::NoLeader));
+    for gap in own_gaps.iter().filter(|gap| gap.is_over && gap.length() >= Span::secs(1)) {
+        let ends = at_same_step(runs, worse, gap.from.at + Span(gap.length().0 / 2));
+        let (at, _) = ends[1 - worse];
+        if other_gaps.iter().all(|other| !(other.from.at..=other.to).contains(&at)) {
+            let words = DURING_OUTAGE.to_owned();
+            return Some(Sight {
+                words,
+                ends,
+                leaderless: gap.stream.as_ref().map(|it| Arc::clone(&it.name)),
+            });
+        }
+    }
+    None
+}
+
+/// Returns a time of the run `known`, and the moment of the other run that follows the same action. An action
+/// that waits for an event comes at another time there, so the same time could show other faults.
+fn at_same_step(runs: [&SettledRun; 2], known: usize, at: Time) -> [End; 2] {
+    let mut ends = [(at, u64::MAX); 2];
+    let [own, other] = [known, 1 - known].map(|run| &runs[run].source.run.inputs);
+    let done = own.iter().take_while(|it| it.at <= at).count();
+    let alike = own.iter().zip(other).take(done);
+    let alike = alike.take_while(|(a, b)| discriminant(&a.input) == discriminant(&b.input));
+    if let Some((index, (own_last, other_last))) = alike.enumerate().last()
+        && index + 1 == done
+    {
+        let at = other_last.at + at.since(own_last.at);
+        ends[1 - known] =
+            other.get(done).map_or((at, u64::MAX), |next| (at.min(next.at), next.position));
+    }
+    ends
+}

@@ -1,0 +1,313 @@
+//! For every talk and every change that its menu offers, the answer's sentence is read back, and its numbers
+//! are counted again from the two runs. Nothing here uses the rows of the scoreboard. The answers are
+//! written to [`ANSWERS`], to be read.
+
+use std::collections::BTreeSet;
+
+use windtunnel_engine::client::Activity;
+use windtunnel_engine::kernel::block_on;
+use windtunnel_engine::world::Outage;
+use windtunnel_engine::world::bucket::ObjectStore;
+use windtunnel_engine::world::results::{ConsumerKey, Downtime, RemovalCause, TrackedMessage};
+use windtunnel_player_testing::*;
+use windtunnel_query::format::spoken;
+use windtunnel_what_if::{Repeat, Script, failed_requests};
+
+use crate::remarks;
+use crate::scoreboard::{Scoreboard, Verdict};
+use crate::settled::SettledRun;
+use crate::source::RunSource;
+use crate::tests::page::Page;
+
+/// The folder to which the questions and answers of each talk are written.
+const ANSWERS: &str = "target/what-if-answers";
+/// The words of each kind of loss, with its count.
+const LOSSES: [(&str, Count); 10] = [
+    (" lost,", Count::Lost),
+    ("only in a copy", Count::LostButCopied),
+    ("confirmed but not stored", Count::DroppedAsDuplicate),
+    ("removed before being read", Count::RemovedUnread),
+    ("removed before being processed", Count::Undone),
+    ("missing from a copy", Count::Missed),
+    ("given up", Count::GivenUp),
+    ("overwritten unseen", Count::LostUpdates),
+    ("left behind", Count::LeftBehind),
+    ("skipped by the workers", Count::Skipped),
+];
+const DUPLICATES: [(&str, Count); 4] = [
+    ("processed twice", Count::DoneTwice),
+    ("stored twice", Count::StoredTwice),
+    ("given to two messages", Count::Diverged),
+    ("processed again", Count::Repeated),
+];
+/// The counts of publishes, which leave out chunks and the renewals of locks.
+const PUBLISHES: [(&str, Count); 3] = [
+    ("confirmed to the sender", Count::Acknowledged),
+    (" rejected,", Count::Rejected),
+    ("still being published", Count::StillOpen),
+];
+
+/// Returns the value that the words of a sentence stand for in a run, as a sentence would write it. Returns
+/// none for words that this test does not know.
+fn recount(words: &str, run: &SettledRun) -> Option<String> {
+    let SettledRun { world, results, .. } = run;
+    let has = |part: &str| words.contains(part);
+    let messages = || results.entries(Count::Published).map(|entry| entry.message);
+    let other_counts = [
+        ("left unanswered", Count::Unanswered),
+        ("out of reach", Count::Unreachable),
+        ("delivered again", Count::DeliveredAgain),
+    ];
+    let mut counts = LOSSES.iter().chain(&DUPLICATES).chain(&other_counts);
+    if let Some((_, count)) = counts.find(|(part, _)| has(part)) {
+        return Some(results.count(*count).to_string());
+    }
+    if let Some((_, count)) = PUBLISHES.iter().find(|(part, _)| has(part)) {
+        return Some(publishes(run, *count).to_string());
+    }
+    let consumers = world.consumers();
+    let infos =
+        || consumers.iter().filter_map(|it| world.consumer_info(it.cluster, it.stream, it.name));
+    let apps = || world.clients().filter_map(|(.., client)| client.app());
+    let streams = world.streams();
+    let stream = || streams.iter().find(|it| is_about(words, world, it.cluster, it.name));
+    let time =
+        |span: Option<Span>| span.filter(|it| *it > Span::ZERO).map_or("0".to_owned(), spoken);
+    Some(match () {
+        () if has("slowest") => time(messages().flat_map(TrackedMessage::waits).max()),
+        () if has(" finishes ") => {
+            let is_named = |name: &str| words.starts_with(&format!("The consumer {name} "));
+            let finishes = messages().flat_map(|it| it.done_by()).filter(
+                |ConsumerKey { stream, name, .. }| {
+                    let cluster = world.topology().cluster(stream.jetstream.first_cluster());
+                    let is_there = cluster.is_some_and(|it| !has(" in ") || has(&it.name));
+                    is_named(name) && is_there
+                },
+            );
+            finishes.count().to_string()
+        }
+        () if has(" processed,") => {
+            messages().filter(|it| !it.done_by().is_empty()).count().to_string()
+        }
+        () if has("left over") => {
+            let replicas = streams.iter().filter_map(|it| it.best());
+            let uploads = replicas.flat_map(|it| ObjectStore::from_stream(it.stream).orphans);
+            uploads.map(|upload| upload.chunks.len()).sum::<usize>().to_string()
+        }
+        () if has("lost unnoticed") => {
+            let rejected = results.entries(Count::Rejected);
+            rejected.filter(|it| it.message.expected_subject_seq > Some(0)).count().to_string()
+        }
+        () if has("the lock") => {
+            let mut writes: Vec<_> = messages().filter(|it| it.is_acknowledged()).collect();
+            writes.reverse();
+            if has("first") {
+                return Some(writes.first()?.client.as_deref()?.to_owned());
+            }
+            let handover = writes.windows(2).find(|pair| pair[0].client != pair[1].client);
+            time(handover.map(|pair| pair[1].published.at.since(pair[0].published.at)))
+        }
+        () if has("running servers") => {
+            (if has_had_minority(words, run) { "too few" } else { "enough" }).to_owned()
+        }
+        () if has("stuck") => {
+            let app = world.process(words.split(' ').next()?)?;
+            let is_stuck =
+                matches!(world.client(app)?.activity(), Some(Activity::Preparing { .. }));
+            (if is_stuck { "stuck" } else { "able to work" }).to_owned()
+        }
+        () if has("dropped by a worker") => {
+            messages().filter(|it| it.is_terminated).count().to_string()
+        }
+        () if has("request") => failed_requests(world).len().to_string(),
+        () if has("held back") => {
+            world.clients().map(|(.., it)| it.messages_not_sent()).sum::<u64>().to_string()
+        }
+        () if has("crashes") => apps().map(|it| it.counters().crashes).sum::<u64>().to_string(),
+        () if has("undelivered") => infos().map(|it| it.num_pending).sum::<u64>().to_string(),
+        () if has("still unfinished") || has("coming back") => {
+            infos().map(|it| it.num_ack_pending).sum::<u64>().to_string()
+        }
+        () if has("to be copied") => {
+            world.sourcings().iter().map(|it| it.behind).sum::<u64>().to_string()
+        }
+        () if has("removed by a limit") => {
+            let logs = streams.iter().filter_map(|it| world.stream_log(&it.key()));
+            let removals = logs.flat_map(|log| &log.removed);
+            let by_limit = removals.filter(|(cause, _)| matches!(cause, RemovalCause::Limit(_)));
+            by_limit.map(|(_, number)| number).sum::<u64>().to_string()
+        }
+        () if has(" holds ") => {
+            stream().and_then(|it| it.best()).map_or(0, |it| it.stream.store().len()).to_string()
+        }
+        () if has("interrupted") => time(Some(results.longest(Downtime::FailedPublishes))),
+        () if has("leader") => time(Some(results.longest(Downtime::NoLeader))),
+        () if has("gives up") => {
+            let given_up = results.entries(Count::GivenUp);
+            time(given_up.map(|it| it.moment.at.since(it.message.published.at)).max())
+        }
+        () if has("typical publish") => {
+            let timed = messages().filter(|it| it.is_acknowledged() && it.tries == 1);
+            let timed = timed.filter(|it| it.published.at >= results.start);
+            let mut times: Vec<Span> =
+                timed.map(|it| it.answered.at.since(it.published.at)).collect();
+            times.sort_unstable();
+            spoken(*times.get(times.len().checked_sub(1)? / 2)?)
+        }
+        () if has("out of service") && !has("consumer") => {
+            let is_working = world.stream_outage(stream()?).is_none();
+            (if is_working { "working" } else { "out of service" }).to_owned()
+        }
+        () if has("gone") => (if stream().is_some() { "still exist" } else { "gone" }).to_owned(),
+        () => return None,
+    })
+}
+
+/// Returns whether a sentence begins with the name of a stream.
+fn is_about(sentence: &str, world: &World, cluster: ClusterId, name: &str) -> bool {
+    let clusters = &world.topology().clusters;
+    let sentence = sentence.replace("The bucket ", "KV_").replace("The object store ", "OBJ_");
+    let Some(rest) = sentence.strip_prefix(&format!("{name} ")) else { return false };
+    rest.strip_prefix("in ").is_none_or(|rest| rest.starts_with(&clusters[cluster.0].name))
+}
+
+/// Returns whether the stream of a sentence had at most half of its replicas running after some input.
+fn has_had_minority(sentence: &str, run: &SettledRun) -> bool {
+    let recorded = &run.source.run;
+    let start = World::new(recorded.topology.clone()).unwrap();
+    recorded.inputs.iter().any(|logged| {
+        let world = block_on(async |meter| {
+            recorded.replay(&start, logged.at, logged.position + 1, meter).await
+        });
+        world.streams().iter().any(|stream| {
+            is_about(sentence, &world, stream.cluster, stream.name)
+                && matches!(world.stream_outage(stream), Some(Outage::NoQuorum { .. }))
+        })
+    })
+}
+
+fn publishes(run: &SettledRun, count: Count) -> usize {
+    let is_routine =
+        |subject: &str| subject.starts_with("$O.") || subject.starts_with("$KV.locks.");
+    run.results.entries(count).filter(|it| !is_routine(&it.message.subject)).count()
+}
+
+/// Returns whether one half of a sentence states a value.
+fn states(half: &str, value: &str) -> bool {
+    let words = format!(" {} ", half.to_lowercase().replace([',', '.'], " ")).replace("twice", "2");
+    let has = |word: &str| words.contains(&format!(" {word} "));
+    match value {
+        "0" => has("none") || has("never") || (has("no") && !half.contains("no working leader")),
+        "1" => has("1") || has("once"),
+        _ if value.starts_with(|first: char| first.is_ascii_digit()) => {
+            has(&value.replace('.', " "))
+        }
+        _ => half.contains(value),
+    }
+}
+
+/// Checks a sentence against both runs. Returns false if it has words that cannot be recounted.
+fn check(sentence: &str, runs: [&SettledRun; 2]) -> Result<bool, String> {
+    let differs = |count: &Count| runs[0].results.count(*count) != runs[1].results.count(*count);
+    let is_about_any =
+        |kinds: &[(&str, Count)]| kinds.iter().any(|(words, _)| sentence.contains(words));
+    if LOSSES.iter().any(|(_, count)| differs(count)) && !is_about_any(&LOSSES) {
+        return Err("a difference in loss is passed over".to_owned());
+    }
+    let has_duplicates = DUPLICATES.iter().any(|(_, count)| differs(count));
+    let is_stop = ["out of service", "gone", "stuck"].iter().any(|words| sentence.contains(words));
+    if has_duplicates && !(is_about_any(&LOSSES) || is_about_any(&DUPLICATES) || is_stop) {
+        return Err("a difference in duplicates is passed over".to_owned());
+    }
+    let Some((changed, original)) = sentence.split_once(" instead of ") else {
+        let differ =
+            |(_, count): &(&str, Count)| publishes(runs[0], *count) != publishes(runs[1], *count);
+        if PUBLISHES.iter().any(differ) || differs(&Count::Unanswered) {
+            return Err("a difference in publishes is passed over".to_owned());
+        }
+        return Ok(true);
+    };
+    let [before, after] = runs.map(|run| run.results.longest(Downtime::NoLeader));
+    if sentence.contains("leader") && before.max(after) < Span::secs(10) {
+        return Err("it is about the length of an election".to_owned());
+    }
+    for (half, run) in [original, changed].into_iter().zip(runs) {
+        let Some(value) = recount(sentence, run) else { return Ok(false) };
+        if !states(half, &value) {
+            return Err(format!("“{half}” should be {value}"));
+        }
+    }
+    Ok(true)
+}
+
+/// Checks every change of a talk's menu, and returns the mistakes.
+fn check_talk(file: &str) -> Vec<String> {
+    let page = Page::open(SessionSource::Lesson(read_lesson(file), LessonStart::Step(0)));
+    let source = RunSource::from_player(&page.player).unwrap();
+    let script = Arc::new(Script::from_run((*source.run).clone()).unwrap());
+    let settle = |source: &RunSource, world: &World, majorities: &BTreeSet<_>| {
+        block_on(async |meter| SettledRun::new(source, world, majorities, meter).await)
+    };
+    let original = settle(&source, &script.world, &script.lost_majorities);
+    let targets = page.what_if.menu(&page.player).rows.into_iter().flat_map(|row| row.targets);
+    let mut mistakes = Vec::new();
+    let mut answers = Vec::new();
+    for choice in targets.flat_map(|target| target.choices) {
+        let question = choice.change.question(&source.run);
+        let repeated = Repeat::run_to_end(Arc::clone(&script), Some(&choice.change)).unwrap();
+        let changed = settle(
+            &RunSource::new(repeated.run.clone()),
+            &repeated.world,
+            &repeated.lost_majorities,
+        );
+        let runs = [&original, &changed];
+        let refusal = remarks::refusal(&repeated);
+        let is_refused = refusal.is_some();
+        let verdict = Verdict::new(runs, &Scoreboard::new(runs), refusal);
+        answers.push(format!("{question}\n{}", describe(&verdict)));
+        let mistake = match check(&verdict.sentence, runs) {
+            _ if question.contains(['{', '}']) || question.contains("  ") => "a gap".to_owned(),
+            _ if is_refused && verdict.sentence.starts_with("The server rejects") => continue,
+            Ok(true) => continue,
+            Ok(false) => "the test cannot recount it".to_owned(),
+            Err(mistake) => mistake,
+        };
+        mistakes.push(format!("{file}: {question} {} ({mistake})", verdict.sentence));
+    }
+    let path = windtunnel_testing::in_repository(ANSWERS).join(file).with_extension("txt");
+    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+    std::fs::write(path, answers.concat()).unwrap();
+    mistakes
+}
+
+/// Returns the words of an answer, in indented lines.
+fn describe(verdict: &Verdict) -> String {
+    let marks =
+        verdict.marks.iter().flatten().map(|mark| format!("{:?}: {}", mark.tone, mark.text));
+    let moment = verdict.sight.iter().map(|sight| sight.words.clone());
+    let picture = marks.chain(moment).collect::<Vec<_>>().join(" | ");
+    let lines = [&verdict.sentence, &verdict.details.join(" "), &picture];
+    let lines = lines.into_iter().filter(|line| !line.is_empty());
+    lines.flat_map(|line| ["    ", line, "\n"]).collect()
+}
+
+/// Checks one of two halves of the talks, so that both can run at once.
+fn check_talks(half: usize) {
+    let mut mistakes = Vec::new();
+    for path in windtunnel_testing::files_in("content/talks", ".md").iter().skip(half).step_by(2) {
+        mistakes.extend(check_talk(&format!("talks/{}", path.file_name().unwrap().display())));
+    }
+    assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn the_answers_to_the_changes_of_half_of_the_talks_are_true_of_both_runs() {
+    check_talks(0);
+}
+
+#[test]
+#[ignore = "a sweep: run it with --ignored"]
+fn the_answers_to_the_changes_of_the_other_talks_are_true_of_both_runs() {
+    check_talks(1);
+}
