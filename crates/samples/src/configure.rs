@@ -6,6 +6,7 @@ use windtunnel_engine::client::kv::{Bucket, OpKind};
 use windtunnel_engine::client::{Dialect, object};
 use windtunnel_engine::kernel::Time;
 use windtunnel_engine::nats::api::{ClientTime, StreamConfig};
+use windtunnel_settings::bucket::MAX_HISTORY;
 
 use super::Language;
 use super::calls::{Call, api, bucket as kv, consumer as pull, object as obj, stream as js};
@@ -13,9 +14,6 @@ use super::code::Code;
 use super::config::{default_window, is_empty, options};
 use super::options::{BUCKET, CONSUMER, STORE, STREAM, Table};
 use super::value::{CallValue, Field};
-
-/// The most values of a key that the clients' calls for buckets take.
-const MAX_HISTORY: i64 = 64;
 
 pub(super) fn text(text: &str) -> CallValue {
     CallValue::Text(text.to_owned())
@@ -219,8 +217,8 @@ fn bucket(name: &str, now: &Value, was: Option<&Value>) -> Option<Code> {
 fn store(name: &str, now: &Value, was: Option<&Value>) -> Option<Code> {
     let request = object::BucketConfig::default().stream(name, Dialect::Go);
     let mut request: Value = serde_json::from_str(&request).ok()?;
-    for row in STORE.rows.iter().filter(|row| !now[row.key].is_null()) {
-        request[row.key] = now[row.key].clone();
+    for row in STORE.rows().filter(|row| !now[row.field].is_null()) {
+        request[row.field] = now[row.field].clone();
     }
     let is_usual = differences(now, &request)?.is_empty();
     if let Some(was) = was {

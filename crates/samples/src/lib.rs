@@ -2,8 +2,8 @@
 //! of a world. Lessons and the inspector show them.
 //!
 //! * `calls`: the table of calls by language.
-//! * `options` and `words`: the options of configurations and their words by language, in the types of `row`.
-//!   `config` finds the options of a configuration, and `value` writes them and all other values.
+//! * `options`: the settings that samples write; `words`: the words that those take, by language. `config`
+//!   finds the options of a configuration, and `value` writes them and all other values.
 //! * `language` and `imports`: the program around a call; `layout`: lines that fit; `template` and `json`:
 //!   computed texts and JSON as expressions.
 //! * [`shell`]: data in command lines, also for the console.
@@ -32,7 +32,6 @@ mod layout;
 mod mirrors;
 mod notes;
 mod options;
-mod row;
 pub mod shell;
 mod snippet;
 mod support;

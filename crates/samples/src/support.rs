@@ -1,10 +1,10 @@
 //! Decides whether a language can write a value. If not, a sample falls back to a lower-level call.
 
 use serde_json::Value;
+use windtunnel_settings::{CliEdit, Name, ValueType, consumer, parts, stream};
 
 use super::Language;
 use super::config::is_empty;
-use super::row::{CliEdit, CliForm, Name};
 use super::value::{CallValue, Field, SPANS, linear_backoff_flags};
 
 impl CallValue {
@@ -41,36 +41,40 @@ impl CallValue {
 
 impl Field {
     pub(super) fn is_writable(&self, language: Language) -> bool {
-        let Self { option, value } = self;
-        if option.names.for_language(language) == Name::Missing {
+        let option = *self.option;
+        if matches!(self.option_name(language), Name::Missing | Name::WithoutSample(_)) {
             return false;
         }
-        match (value, option.key) {
-            _ if language != Language::Cli => value.is_writable(language),
-            (CallValue::Object(_, fields, _), key) if option.cli_form == CliForm::FlagPerField => {
+        match &self.value {
+            value if language != Language::Cli => value.is_writable(language),
+            CallValue::Object(_, fields, _) if option.value_type == ValueType::Object => {
                 // The CLI takes a destination only with a source.
-                let has_source = fields
-                    .iter()
-                    .any(|field| field.option.key == "src" && !field.value.argument().is_empty());
-                (has_source || key == "placement")
-                    && fields.iter().all(|it| it.is_writable(language))
+                let lacks_source = fields.iter().any(|it| {
+                    it.option.field == parts::SOURCE.field && it.value.argument().is_empty()
+                });
+                !lacks_source && fields.iter().all(|it| it.is_writable(language))
             }
             // The CLI takes -1 for the server's default.
-            (CallValue::Number(..0), "max_ack_pending") => false,
+            CallValue::Number(..0) if option == consumer::MAX_ACK_PENDING => false,
             // It splits subjects at commas, and makes a single filter the `filter_subject`.
-            (CallValue::List(_, items), "subjects")
-                if items.iter().any(|item| item.argument().contains(',')) =>
+            CallValue::List(_, items)
+                if option == stream::SUBJECTS
+                    && items.iter().any(|item| item.argument().contains(',')) =>
             {
                 false
             }
-            (CallValue::List(_, items), "filter_subjects") if items.len() == 1 => false,
-            _ => value.is_writable(language),
+            CallValue::List(_, items)
+                if option == consumer::FILTER_SUBJECTS && items.len() == 1 =>
+            {
+                false
+            }
+            value => value.is_writable(language),
         }
     }
 
     /// Returns whether the CLI's `edit` has a flag for this change of a configuration.
     pub(super) fn is_editable_by_cli(&self, now: &Value, was: &Value) -> bool {
-        let (now, was) = (&now[self.option.key], &was[self.option.key]);
+        let (now, was) = (&now[self.option.field], &was[self.option.field]);
         match self.option.cli_edit {
             CliEdit::Any => true,
             CliEdit::SetOnly => !clears(now, was),

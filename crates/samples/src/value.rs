@@ -4,15 +4,16 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_settings::{Library, Name, Setting, ValueType, consumer, stream};
 
 use super::Language;
 use super::calls::Cells;
 use super::calls::core::HEADER;
 use super::json;
 use super::layout::{Line, Piece, group, parse, string_literal};
-use super::row::{CliForm, ConfigOption, RustForm, Word};
 use super::shell;
 use super::template::Template;
+use super::words::Word;
 
 /// The most characters of subjects that share one flag. More would not fit on a line.
 const MAX_LIST_WIDTH: usize = 44;
@@ -69,7 +70,7 @@ pub(super) struct ObjectSyntax {
 /// An option of a configuration, with its value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Field {
-    pub(super) option: &'static ConfigOption,
+    pub(super) option: &'static Setting,
     pub(super) value: CallValue,
 }
 
@@ -84,10 +85,12 @@ pub(super) struct Assignment {
     pub(super) terminator: &'static str,
 }
 
-/// The code that opens a list of texts, and a list of durations.
+/// The code that opens a list of texts, durations, sources or subject transforms.
 pub(super) static TEXTS: Cells =
     Cells { python: "[", go: "[]string{", javascript: "[", rust: "vec![", cli: "" };
 pub(super) static SPANS: Cells = Cells { go: "[]time.Duration{", ..TEXTS };
+pub(super) static SOURCES: Cells = Cells { go: "[]*jetstream.StreamSource{", ..TEXTS };
+pub(super) static TRANSFORMS: Cells = Cells { go: "[]jetstream.SubjectTransformConfig{", ..TEXTS };
 
 fn text(text: &str) -> Line {
     vec![Piece::Text(text.to_owned())]
@@ -217,7 +220,7 @@ impl CallValue {
         match self {
             Self::Fields(fields) => {
                 for field in fields {
-                    field.add_flags("", &mut flags);
+                    field.add_flags(&mut flags);
                 }
             }
             Self::Headers(headers) => {
@@ -304,15 +307,35 @@ impl Field {
     pub(super) fn key(&self) -> &str {
         match &self.value {
             CallValue::UnknownOption(key) => key,
-            _ => self.option.key,
+            _ => self.option.field,
+        }
+    }
+
+    /// Returns the name under which the samples of a language write the option.
+    pub(super) const fn option_name(&self, language: Language) -> Name {
+        let setting = self.option;
+        match language {
+            Language::Python => setting.name_in(Library::Python),
+            Language::Go => setting.name_in(Library::Go),
+            Language::JavaScript => setting.name_in(Library::JavaScript),
+            Language::Rust => setting.name_in(Library::Rust),
+            Language::Cli if !setting.flag.name.is_empty() => Name::Known(setting.flag.name),
+            // The parts of an object have the flags, and the CLI makes the choices of Go's client.
+            Language::Cli => match (setting.value_type, setting.name_in(Library::Go)) {
+                (ValueType::Object, _) | (_, Name::Unneeded) => Name::Unneeded,
+                _ => Name::Missing,
+            },
         }
     }
 
     /// Returns its name in a language; `None` if the language does not have the option or its value.
     fn name(&self, language: Language) -> Option<&'static str> {
-        match &self.value {
-            CallValue::Word { word, .. } if word.names.for_language(language).is_none() => None,
-            _ => self.option.name(language),
+        match (&self.value, self.option_name(language)) {
+            (CallValue::Word { word, .. }, _) if word.names.for_language(language).is_none() => {
+                None
+            }
+            (_, Name::Known(name)) => Some(name),
+            _ => None,
         }
     }
 
@@ -330,53 +353,60 @@ impl Field {
 
     fn value(&self, language: Language) -> Line {
         let is_millis = language == Language::JavaScript && self.option.is_millis_in_javascript;
-        let rust_form = (language == Language::Rust).then_some(self.option.rust_form);
-        match (&self.value, rust_form) {
-            (CallValue::Span(nanos), _) if is_millis => text(&(nanos / 1_000_000).to_string()),
-            (CallValue::Nothing, _) => self.value.owned_expression(language),
-            (CallValue::Number(start), Some(RustForm::StartSequence)) => group(
-                "consumer::DeliverPolicy::ByStartSequence {",
-                vec![text(&format!("start_sequence: {start}"))],
-            ),
-            (value, Some(RustForm::Optional)) => vec![
+        let is_rust = language == Language::Rust;
+        match &self.value {
+            CallValue::Span(nanos) if is_millis => text(&(nanos / 1_000_000).to_string()),
+            CallValue::Nothing => self.value.owned_expression(language),
+            // In Rust, the start sequence is a part of the deliver policy.
+            CallValue::Number(start) if is_rust && *self.option == consumer::START_SEQUENCE => {
+                group(
+                    "consumer::DeliverPolicy::ByStartSequence {",
+                    vec![text(&format!("start_sequence: {start}"))],
+                )
+            }
+            value if is_rust && self.option.is_optional_in_rust => vec![
                 Piece::Text("Some".to_owned()),
                 Piece::Group('(', vec![value.owned_expression(language)], ')'),
             ],
-            (value, _) => value.owned_expression(language),
+            value => value.owned_expression(language),
         }
     }
 
-    /// Adds it as flags of a command, whose names begin with `prefix`.
-    fn add_flags(&self, prefix: &str, words: &mut Vec<String>) {
-        let Some(name) = self.name(Language::Cli) else { return };
-        let name = &[prefix, name].concat();
-        match &self.value {
-            // The flags of an object replace all of it.
-            CallValue::Flag(false) if !prefix.is_empty() => {}
-            CallValue::Nothing | CallValue::Flag(false) => {
-                words.push(format!("--no-{}", name.trim_end_matches('-')));
+    /// Adds it as flags of a command.
+    fn add_flags(&self, words: &mut Vec<String>) {
+        let Setting { flag, other_flags, value_type, .. } = self.option;
+        match (&self.value, self.name(Language::Cli)) {
+            (CallValue::Nothing, _) => {
+                let removal = other_flags.iter().find(|flag| flag.name.starts_with("no-"));
+                words.extend(removal.map(|flag| format!("--{}", flag.name)));
             }
-            CallValue::Flag(true) => words.push(format!("--{name}")),
-            CallValue::Object(_, fields, _) if self.option.cli_form == CliForm::FlagPerField => {
-                for field in fields {
-                    field.add_flags(name, words);
+            (CallValue::Object(_, fields, _), _) if *value_type == ValueType::Object => {
+                // The flags of an object replace all of it, so a switch that is off needs none.
+                for field in fields.iter().filter(|field| field.value != CallValue::Flag(false)) {
+                    field.add_flags(words);
                 }
             }
-            CallValue::Map(pairs) => {
+            (_, None) => {}
+            (CallValue::Flag(is_on), Some(name)) => {
+                let prefix = if *is_on == flag.is_inverse { "no-" } else { "" };
+                words.push(format!("--{prefix}{name}"));
+            }
+            (CallValue::Map(pairs), Some(name)) => {
                 let pairs =
                     pairs.iter().map(|(key, value)| CallValue::Text(format!("{key}={value}")));
                 words.extend(pairs.map(|pair| pair.flag(name)));
             }
-            CallValue::List(opening, values) if **opening == SPANS => {
+            (CallValue::List(opening, values), _) if **opening == SPANS => {
                 words.extend(linear_backoff_flags(values))
             }
             // Only subjects can share a flag.
-            CallValue::List(_, values)
-                if name != "subjects" || self.value.argument().len() > MAX_LIST_WIDTH =>
+            (CallValue::List(_, values), Some(name))
+                if *self.option != stream::SUBJECTS
+                    || self.value.argument().len() > MAX_LIST_WIDTH =>
             {
                 words.extend(values.iter().map(|value| value.flag(name)));
             }
-            value => words.push(value.flag(name)),
+            (value, Some(name)) => words.push(value.flag(name)),
         }
     }
 }

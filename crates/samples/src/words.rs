@@ -1,11 +1,44 @@
 //! The words that options take, such as the policies of retention, by language.
 
+use windtunnel_settings::{consumer, stream};
+
 use super::calls::Cells;
-use super::row::{Word, word};
+
+/// One of the words that an option takes.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Word {
+    /// The word in JSON.
+    pub(super) json: &'static str,
+    /// The word in each language. A language without one gets it from another option.
+    pub(super) names: Cells<Option<&'static str>>,
+}
+
+/// Creates a word that Python writes as JSON does. The other languages lack it until they are given a name.
+const fn word(json: &'static str) -> Word {
+    Word { json, names: Cells { python: Some(json), ..Cells::all(None) } }
+}
+
+impl Word {
+    const fn go(self, name: &'static str) -> Self {
+        Self { names: Cells { go: Some(name), ..self.names }, ..self }
+    }
+
+    const fn javascript(self, name: &'static str) -> Self {
+        Self { names: Cells { javascript: Some(name), ..self.names }, ..self }
+    }
+
+    const fn rust(self, name: &'static str) -> Self {
+        Self { names: Cells { rust: Some(name), ..self.names }, ..self }
+    }
+
+    const fn cli(self, name: &'static str) -> Self {
+        Self { names: Cells { cli: Some(name), ..self.names }, ..self }
+    }
+}
 
 /// The words that an option takes.
 pub(super) struct Enumeration {
-    pub(super) key: &'static str,
+    pub(super) field: &'static str,
     /// The package or type that stands before each word.
     pub(super) prefix: Cells,
     pub(super) words: &'static [Word],
@@ -13,7 +46,7 @@ pub(super) struct Enumeration {
 
 pub(super) static ENUMERATIONS: &[Enumeration] = &[
     Enumeration {
-        key: "retention",
+        field: stream::RETENTION.field,
         prefix: Cells {
             python: "",
             go: "jetstream.",
@@ -36,7 +69,7 @@ pub(super) static ENUMERATIONS: &[Enumeration] = &[
         ],
     },
     Enumeration {
-        key: "discard",
+        field: stream::DISCARD.field,
         prefix: Cells {
             python: "",
             go: "jetstream.",
@@ -50,7 +83,7 @@ pub(super) static ENUMERATIONS: &[Enumeration] = &[
         ],
     },
     Enumeration {
-        key: "storage",
+        field: stream::STORAGE.field,
         prefix: Cells {
             python: "",
             go: "jetstream.",
@@ -64,7 +97,7 @@ pub(super) static ENUMERATIONS: &[Enumeration] = &[
         ],
     },
     Enumeration {
-        key: "compression",
+        field: stream::COMPRESSION.field,
         prefix: Cells {
             python: "",
             go: "jetstream.",
@@ -78,7 +111,7 @@ pub(super) static ENUMERATIONS: &[Enumeration] = &[
         ],
     },
     Enumeration {
-        key: "deliver_policy",
+        field: consumer::DELIVER_POLICY.field,
         prefix: Cells {
             python: "",
             go: "jetstream.",
@@ -102,7 +135,7 @@ pub(super) static ENUMERATIONS: &[Enumeration] = &[
         ],
     },
     Enumeration {
-        key: "ack_policy",
+        field: consumer::ACK_POLICY.field,
         prefix: Cells {
             python: "",
             go: "jetstream.",

@@ -61,6 +61,13 @@ pub enum DefaultValue {
     Word(&'static str),
 }
 
+impl DefaultValue {
+    /// Returns its count or nanoseconds; zero if it is no such number.
+    pub const fn number(self) -> i64 {
+        if let Self::Number(number) = self { number } else { 0 }
+    }
+}
+
 impl fmt::Display for DefaultValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
