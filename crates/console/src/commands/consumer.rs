@@ -1,5 +1,7 @@
 //! Consumers: create, change, look at, take messages from, remove.
 
+use windtunnel_settings::consumer;
+
 use crate::handlers::consumer::{change, list, state, take};
 
 use super::stream::{ALL, CONFIG_FILE};
@@ -13,112 +15,49 @@ pub(super) const CONSUMER: Command = Command::new("consumer", "Work with consume
     ])
     .flag_groups(&[&[ALL]]);
 
-/// The ack wait. `consumer next` has an unrelated flag with the same name.
-pub(crate) const ACK_WAIT: Flag = Flag::new(
-    "wait",
-    ArgumentKind::Duration,
-    "The ack wait: how long a client has before a redelivery",
-);
 const STREAM: Arg = Arg::new("stream", ArgumentKind::Stream, "The stream's name");
 const CONSUMER_NAME: Arg = Arg::new("consumer", ArgumentKind::Consumer, "The consumer's name");
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("description", ArgumentKind::Text, "A description"),
-    Flag::new(
-        "filter",
-        ArgumentKind::Subjects,
-        "Only messages on these subjects, separated by commas",
-    )
-    .many(),
-    ACK_WAIT,
-    Flag::new(
-        "max-deliver",
-        ArgumentKind::Number,
-        "The maximum number of deliveries per message; -1: no limit",
-    ),
-    Flag::new("max-pending", ArgumentKind::Number, "How many messages may wait for an ack"),
-    Flag::new(
-        "backoff",
-        ArgumentKind::OneOf(&["linear", "none"]),
-        "Wait longer before each redelivery",
-    ),
-    Flag::new("backoff-steps", ArgumentKind::Number, "The number of backoff steps").default("10"),
-    Flag::new("backoff-min", ArgumentKind::Duration, "The shortest wait").default("1m"),
-    Flag::new("backoff-max", ArgumentKind::Duration, "The longest wait").default("20m"),
-    Flag::new("max-pull-batch", ArgumentKind::Number, "How many messages a pull may ask for"),
-    Flag::new("max-pull-expire", ArgumentKind::Duration, "How long a pull may wait"),
-    Flag::new("max-pull-bytes", ArgumentKind::Number, "How many bytes a pull may ask for"),
-    Flag::new("headers-only", ArgumentKind::Negatable, "Deliver headers only"),
-    Flag::new(
-        "inactive-threshold",
-        ArgumentKind::Duration,
-        "Remove the consumer when it is unused for this long",
-    ),
-    Flag::new(
-        "sample",
-        ArgumentKind::Number,
-        "The percentage of acks that are reported as metrics",
-    ),
-    Flag::new("target", ArgumentKind::Text, "Push to this subject"),
-    Flag::new("replicas", ArgumentKind::Number, "The number of replicas; 0: as many as the stream"),
-    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
+    Flag::of(&consumer::DESCRIPTION),
+    Flag::labelled(&consumer::FILTER_SUBJECTS),
+    Flag::labelled(&consumer::ACK_WAIT),
+    Flag::of(&consumer::MAX_DELIVER),
+    Flag::labelled(&consumer::MAX_ACK_PENDING),
+    Flag::of(&consumer::BACKOFF),
+    Flag::from_table(consumer::BACKOFF_STEPS),
+    Flag::from_table(consumer::BACKOFF_MIN),
+    Flag::from_table(consumer::BACKOFF_MAX),
+    Flag::of(&consumer::MAX_BATCH),
+    Flag::of(&consumer::MAX_EXPIRES),
+    Flag::of(&consumer::MAX_BYTES),
+    Flag::of(&consumer::HEADERS_ONLY),
+    Flag::of(&consumer::INACTIVE_THRESHOLD),
+    Flag::of(&consumer::SAMPLE_FREQUENCY),
+    Flag::of(&consumer::DELIVER_SUBJECT),
+    Flag::of(&consumer::REPLICAS),
+    Flag::of(&consumer::METADATA),
 ];
 
 /// The flags of `add` and `copy` only.
 const CREATE_ONLY: &[Flag] = &[
-    Flag::new(
-        "pull",
-        ArgumentKind::Switch,
-        "Clients ask for messages (the default without --target)",
-    ),
-    Flag::new(
-        "deliver",
-        ArgumentKind::Text,
-        "Where to start: all, new, last, subject, 1h, or a sequence number",
-    )
-    .default("all"),
-    Flag::new("deliver-group", ArgumentKind::Text, "Push to one member of this queue group"),
-    Flag::new("ack", ArgumentKind::OneOf(&["none", "all", "explicit"]), "How clients acknowledge"),
-    Flag::new(
-        "replay",
-        ArgumentKind::OneOf(&["instant", "original"]),
-        "How fast old messages are delivered",
-    ),
+    Flag::from_table(consumer::PULL),
+    Flag::labelled(&consumer::DELIVER_POLICY),
+    Flag::of(&consumer::DELIVER_GROUP),
+    Flag::labelled(&consumer::ACK_POLICY),
+    Flag::labelled(&consumer::REPLAY_POLICY),
     Flag::new("ephemeral", ArgumentKind::Switch, "Remove the consumer when it is no longer used"),
-    Flag::new("flow-control", ArgumentKind::Switch, "A push consumer waits for a slow subscriber"),
-    Flag::new(
-        "heartbeat",
-        ArgumentKind::Duration,
-        "How often a push consumer sends a heartbeat; -1: never",
-    ),
-    Flag::new("max-waiting", ArgumentKind::Number, "How many pulls may wait"),
-    Flag::new("bps", ArgumentKind::Number, "The maximum bits per second of a push consumer"),
-    Flag::new("memory", ArgumentKind::Switch, "Keep its state in memory only"),
-    Flag::new("pause", ArgumentKind::Text, "Start paused, until a time or for a duration"),
-    Flag::new(
-        "pinned-groups",
-        ArgumentKind::Text,
-        "Priority groups in which one client receives all messages",
-    )
-    .many(),
-    Flag::new(
-        "pinned-ttl",
-        ArgumentKind::Duration,
-        "How long a client stays pinned without asking again",
-    ),
-    Flag::new(
-        "overflow-groups",
-        ArgumentKind::Text,
-        "Priority groups for pulls that are served only above a backlog",
-    )
-    .many(),
-    Flag::new(
-        "prioritized-groups",
-        ArgumentKind::Text,
-        "Priority groups in which urgent pulls come first",
-    )
-    .many(),
+    Flag::of(&consumer::FLOW_CONTROL),
+    Flag::of(&consumer::HEARTBEAT),
+    Flag::of(&consumer::MAX_WAITING),
+    Flag::of(&consumer::RATE_LIMIT),
+    Flag::of(&consumer::MEMORY_STORAGE),
+    Flag::of(&consumer::PAUSE_UNTIL),
+    Flag::from_table(consumer::PINNED_GROUPS),
+    Flag::of(&consumer::PRIORITY_TIMEOUT),
+    Flag::from_table(consumer::OVERFLOW_GROUPS),
+    Flag::from_table(consumer::PRIORITIZED_GROUPS),
 ];
 
 const ADD: Command = Command::new("add", "Create a consumer")

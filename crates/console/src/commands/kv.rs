@@ -1,5 +1,7 @@
 //! Key-value buckets: make, change, read, write, watch, tidy up.
 
+use windtunnel_settings::{bucket as settings, parts, stream};
+
 use crate::handlers::kv::{bucket, key, read};
 
 use super::{Arg, ArgumentKind, Command, FORCE, Flag, Verb};
@@ -19,34 +21,22 @@ const KEY: Arg = Arg::required("key", ArgumentKind::Key, "The key");
 const VALUE: Arg = Arg::new("value", ArgumentKind::Text, "The value");
 const TTL: Flag = Flag::new("ttl", ArgumentKind::Duration, "How long the value lives");
 
-const SOURCE: Flag =
-    Flag::new("source", ArgumentKind::Bucket, "Copy the values of this bucket").many();
-
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("history", ArgumentKind::Number, "How many values to keep per key, 1 to 64")
-        .default("1"),
-    Flag::new("ttl", ArgumentKind::Duration, "How long values live"),
-    Flag::new(
-        "marker-ttl",
-        ArgumentKind::Duration,
-        "How long markers of expired values are kept; enables a TTL per key",
-    ),
-    Flag::new("replicas", ArgumentKind::Number, "The number of replicas").default("1"),
-    Flag::new("max-value-size", ArgumentKind::Bytes, "The maximum size of a value"),
-    Flag::new("max-bucket-size", ArgumentKind::Bytes, "The maximum size of the bucket"),
-    Flag::new("description", ArgumentKind::Text, "A description"),
-    Flag::new("tags", ArgumentKind::Text, "Place it on servers with this tag").many(),
-    Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
-    Flag::new("compress", ArgumentKind::Negatable, "Compress it"),
-    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
-    Flag::new(
-        "republish-source",
-        ArgumentKind::Pattern,
-        "Republish stored values with matching subjects",
-    ),
-    Flag::new("republish-destination", ArgumentKind::Text, "The subject to republish to"),
-    Flag::new("republish-headers", ArgumentKind::Switch, "Republish only the headers"),
+    Flag::of(&settings::HISTORY),
+    Flag::of(&settings::TTL),
+    Flag::of(&settings::MARKER_TTL),
+    Flag::of(&settings::REPLICAS),
+    Flag::of(&settings::MAX_VALUE_SIZE),
+    Flag::of(&settings::MAX_BYTES),
+    Flag::of(&settings::DESCRIPTION),
+    Flag::of(&parts::TAGS),
+    Flag::of(&parts::CLUSTER),
+    Flag::of(&settings::COMPRESSION),
+    Flag::of(&settings::METADATA),
+    Flag::of(&settings::REPUBLISH_SOURCE),
+    Flag::of(&parts::REPUBLISH_DESTINATION),
+    Flag::of(&parts::REPUBLISH_HEADERS),
 ];
 
 const ADD: Command = Command::new("add", "Create a bucket")
@@ -56,24 +46,17 @@ const ADD: Command = Command::new("add", "Create a bucket")
     .flag_groups(&[
         CONFIG,
         &[
-            Flag::new(
-                "storage",
-                ArgumentKind::OneOf(&["file", "f", "memory", "m"]),
-                "Where its values are kept",
-            ),
-            Flag::new("mirror", ArgumentKind::Bucket, "Mirror this bucket"),
-            Flag::new("mirror-domain", ArgumentKind::Token, "The JetStream domain of that bucket"),
-            SOURCE,
+            Flag::of(&settings::STORAGE),
+            Flag::of(&settings::MIRROR),
+            Flag::from_table(settings::MIRROR_DOMAIN),
+            Flag::of(&settings::SOURCES),
         ],
     ]);
 
 const EDIT: Command = Command::new("edit", "Change the configuration of a bucket")
     .handler(bucket::edit)
     .args(&[BUCKET])
-    .flag_groups(&[
-        CONFIG,
-        &[SOURCE, Flag::new("no-mirror", ArgumentKind::Switch, "Stop mirroring")],
-    ]);
+    .flag_groups(&[CONFIG, &[Flag::of(&settings::SOURCES), Flag::from_table(stream::NO_MIRROR)]]);
 
 const PUT: Command = Command::new("put", "Set a key to a value")
     .verb(Verb::KvPut)

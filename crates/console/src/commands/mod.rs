@@ -7,7 +7,7 @@
 mod account;
 mod app;
 mod backup;
-pub(crate) mod consumer;
+mod consumer;
 mod context;
 mod core;
 mod fault;
@@ -17,6 +17,7 @@ mod object;
 pub mod real;
 mod region;
 mod server;
+mod setting;
 mod stream;
 
 pub(crate) use context::{CREDENTIALS, IGNORED_CONNECTION_FLAGS};
@@ -80,6 +81,8 @@ pub struct Flag {
     pub many: bool,
     /// Its help, in one line.
     pub help: &'static str,
+    /// Its label in forms; empty if that is made from its name.
+    pub(crate) label: &'static str,
 }
 
 /// The kind of value of an argument or a flag. It decides how a value is checked and completed.
@@ -326,8 +329,8 @@ impl ArgumentKind {
 }
 
 impl Flag {
-    const fn new(name: &'static str, kind: ArgumentKind, help: &'static str) -> Self {
-        Self { name, short: None, kind, default: "", many: false, help }
+    pub(crate) const fn new(name: &'static str, kind: ArgumentKind, help: &'static str) -> Self {
+        Self { name, short: None, kind, default: "", many: false, help, label: "" }
     }
 
     const fn short(self, short: char) -> Self {

@@ -1,5 +1,7 @@
 //! Object stores and their objects.
 
+use windtunnel_settings::{parts, store};
+
 use crate::handlers::object::{bucket, change, list, transfer};
 
 use super::{Arg, ArgumentKind, Command, FORCE, Flag, Verb};
@@ -29,27 +31,20 @@ const GO_ONLY_HELP: &str =
 
 /// The flags of `add` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new("ttl", ArgumentKind::Duration, "How long objects are kept"),
-    Flag::new("replicas", ArgumentKind::Number, "The number of replicas").default("1"),
-    Flag::new("max-bucket-size", ArgumentKind::Bytes, "The maximum size; -1: no limit"),
-    Flag::new("description", ArgumentKind::Text, "A description"),
-    Flag::new("tags", ArgumentKind::Text, "Place it on servers with this tag").many(),
-    Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
-    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
-    Flag::new("compress", ArgumentKind::Negatable, "Compress its file"),
+    Flag::of(&store::TTL),
+    Flag::of(&store::REPLICAS),
+    Flag::of(&store::MAX_BYTES),
+    Flag::of(&store::DESCRIPTION),
+    Flag::of(&parts::TAGS),
+    Flag::of(&parts::CLUSTER),
+    Flag::of(&store::METADATA),
+    Flag::of(&store::COMPRESSION),
 ];
 
 const ADD: Command = Command::new("add", "Create an object store")
     .handler(bucket::add)
     .args(&[Arg::required("bucket", ArgumentKind::Text, "The bucket")])
-    .flag_groups(&[
-        CONFIG,
-        &[Flag::new(
-            "storage",
-            ArgumentKind::OneOf(&["file", "f", "memory", "m"]),
-            "Where it is kept",
-        )],
-    ]);
+    .flag_groups(&[CONFIG, &[Flag::of(&store::STORAGE)]]);
 
 const EDIT: Command = Command::new("edit", "Change the configuration of an object store")
     .handler(bucket::edit)

@@ -1,5 +1,7 @@
 //! Streams: create, change, look at, read, empty, remove.
 
+use windtunnel_settings::{parts, stream};
+
 use crate::handlers::{
     cluster, stream_backup, stream_change, stream_find, stream_list, stream_read,
 };
@@ -23,128 +25,57 @@ pub(super) const CONFIG_FILE: Flag =
 
 /// The flags of `add`, `copy` and `edit`.
 const CONFIG: &[Flag] = &[
-    Flag::new(
-        "subjects",
-        ArgumentKind::Subjects,
-        "The subjects that the stream stores, separated by commas",
-    )
-    .many(),
-    Flag::new("description", ArgumentKind::Text, "A description"),
-    Flag::new(
-        "compression",
-        ArgumentKind::OneOf(&["none", "s2"]),
-        "How the stored data is compressed",
-    ),
-    Flag::new("replicas", ArgumentKind::Number, "The number of replicas"),
-    Flag::new("tag", ArgumentKind::Text, "Place it on servers with this tag").many(),
-    Flag::new("tags", ArgumentKind::Text, "Place it on servers with this tag").many(),
-    Flag::new("cluster", ArgumentKind::Text, "Place it in this cluster"),
-    Flag::new("ack", ArgumentKind::Negatable, "Acknowledge publishes").default("true"),
-    Flag::new(
-        "retention",
-        ArgumentKind::OneOf(&["limits", "interest", "workq", "work"]),
-        "When messages are removed",
-    ),
-    Flag::new(
-        "discard",
-        ArgumentKind::OneOf(&["new", "old"]),
-        "At a limit: reject new messages, or remove old ones",
-    ),
-    Flag::new(
-        "discard-per-subject",
-        ArgumentKind::Negatable,
-        "Reject new messages when their subject is at its limit",
-    ),
-    Flag::new("max-age", ArgumentKind::Duration, "The maximum age of a message; -1: no limit"),
-    Flag::new("max-bytes", ArgumentKind::Bytes, "The maximum size of the stream; -1: no limit"),
-    Flag::new("max-consumers", ArgumentKind::Number, "The maximum number of consumers"),
-    Flag::new("max-msg-size", ArgumentKind::Bytes, "The maximum size of a message; -1: no limit"),
-    Flag::new("max-msgs", ArgumentKind::Number, "The maximum number of messages; -1: no limit"),
-    Flag::new(
-        "max-msgs-per-subject",
-        ArgumentKind::Number,
-        "The maximum number of messages per subject; -1: no limit",
-    ),
-    Flag::new(
-        "dupe-window",
-        ArgumentKind::Duration,
-        "How long the stream remembers message IDs to detect duplicates",
-    ),
-    Flag::new(
-        "mirror",
-        ArgumentKind::Origin,
-        "Mirror this stream: its name, or its settings as JSON",
-    ),
-    Flag::new(
-        "source",
-        ArgumentKind::Origin,
-        "Copy from this stream: its name, or its settings as JSON",
-    )
-    .many(),
-    Flag::new("allow-batch", ArgumentKind::Negatable, "Allow batch publishing"),
-    Flag::new("allow-fast", ArgumentKind::Negatable, "Allow fast batch publishing"),
-    Flag::new("allow-counter", ArgumentKind::Switch, "Make every subject a counter"),
-    Flag::new("allow-schedules", ArgumentKind::Negatable, "Allow scheduled messages"),
-    Flag::new(
-        "allow-rollup",
-        ArgumentKind::Negatable,
-        "Allow a message to replace all earlier messages (a rollup)",
-    ),
-    Flag::new("deny-delete", ArgumentKind::Negatable, "Forbid deleting messages"),
-    Flag::new("deny-purge", ArgumentKind::Negatable, "Forbid purging"),
-    Flag::new("allow-direct", ArgumentKind::Negatable, "Allow every replica to answer reads")
-        .default("true"),
-    Flag::new("allow-mirror-direct", ArgumentKind::Negatable, "Allow mirrors to answer reads"),
-    Flag::new("allow-msg-ttl", ArgumentKind::Switch, "Allow a TTL for each message"),
-    Flag::new(
-        "subject-del-markers-ttl",
-        ArgumentKind::Duration,
-        "How long delete markers are kept",
-    ),
-    Flag::new(
-        "transform-source",
-        ArgumentKind::Pattern,
-        "Rewrite matching subjects before messages are stored",
-    ),
-    Flag::new("transform-destination", ArgumentKind::Text, "The subject to rewrite them to"),
-    Flag::new("metadata", ArgumentKind::Pair, "Your own metadata, as name=value").many(),
-    Flag::new(
-        "republish-source",
-        ArgumentKind::Pattern,
-        "Republish stored messages with matching subjects",
-    ),
-    Flag::new("republish-destination", ArgumentKind::Text, "The subject to republish to"),
-    Flag::new("republish-headers", ArgumentKind::Switch, "Republish only the headers"),
+    Flag::of(&stream::SUBJECTS),
+    Flag::of(&stream::DESCRIPTION),
+    Flag::of(&stream::COMPRESSION),
+    Flag::of(&stream::REPLICAS),
+    Flag::from_table(stream::TAG),
+    Flag::of(&parts::TAGS),
+    Flag::of(&parts::CLUSTER),
+    Flag::of(&stream::NO_ACK),
+    Flag::of(&stream::RETENTION),
+    Flag::labelled(&stream::DISCARD),
+    Flag::of(&stream::DISCARD_PER_SUBJECT),
+    Flag::of(&stream::MAX_AGE),
+    Flag::of(&stream::MAX_BYTES),
+    Flag::of(&stream::MAX_CONSUMERS),
+    Flag::of(&stream::MAX_MSG_SIZE),
+    Flag::of(&stream::MAX_MSGS),
+    Flag::of(&stream::MAX_MSGS_PER_SUBJECT),
+    Flag::labelled(&stream::DUPLICATE_WINDOW),
+    Flag::of(&stream::MIRROR),
+    Flag::of(&stream::SOURCES),
+    Flag::of(&stream::ALLOW_ATOMIC),
+    Flag::of(&stream::ALLOW_BATCHED),
+    Flag::of(&stream::ALLOW_COUNTER),
+    Flag::of(&stream::ALLOW_SCHEDULES),
+    Flag::of(&stream::ALLOW_ROLLUP),
+    Flag::of(&stream::DENY_DELETE),
+    Flag::of(&stream::DENY_PURGE),
+    Flag::of(&stream::ALLOW_DIRECT),
+    Flag::of(&stream::MIRROR_DIRECT),
+    Flag::of(&stream::ALLOW_MSG_TTL),
+    Flag::of(&stream::MARKER_TTL),
+    Flag::of(&parts::TRANSFORM_SOURCE),
+    Flag::of(&parts::TRANSFORM_DESTINATION),
+    Flag::of(&stream::METADATA),
+    Flag::of(&parts::REPUBLISH_SOURCE),
+    Flag::of(&parts::REPUBLISH_DESTINATION),
+    Flag::of(&parts::REPUBLISH_HEADERS),
     JSON,
 ];
 
 /// The flags of `add` and `copy` only.
 const CREATE_ONLY: &[Flag] = &[
-    Flag::new(
-        "storage",
-        ArgumentKind::OneOf(&["file", "f", "memory", "m"]),
-        "Where its messages are kept",
-    ),
-    Flag::new(
-        "first-sequence",
-        ArgumentKind::Number,
-        "The sequence number of the stream's first message",
-    ),
+    Flag::of(&stream::STORAGE),
+    Flag::of(&stream::FIRST_SEQUENCE),
     Flag::new(
         "persist-mode",
         ArgumentKind::OneOf(&["default", "async"]),
         "When a message counts as stored",
     ),
-    Flag::new(
-        "limit-consumer-inactive",
-        ArgumentKind::Duration,
-        "The highest inactive threshold that a consumer may have",
-    ),
-    Flag::new(
-        "limit-consumer-max-pending",
-        ArgumentKind::Number,
-        "The highest max ack pending that a consumer may have",
-    ),
+    Flag::of(&parts::LIMIT_INACTIVE),
+    Flag::of(&parts::LIMIT_PENDING),
 ];
 
 const ADD: Command = Command::new("add", "Create a stream")
@@ -184,10 +115,10 @@ const EDIT: Command = Command::new("edit", "Change a stream's configuration")
             CONFIG_FILE,
             FORCE,
             Flag::new("dry-run", ArgumentKind::Switch, "Show the changes without applying them"),
-            Flag::new("no-mirror", ArgumentKind::Switch, "Stop mirroring"),
+            Flag::from_table(stream::NO_MIRROR),
             Flag::new("no-source", ArgumentKind::Switch, "Remove its sources"),
-            Flag::new("no-transform", ArgumentKind::Switch, "Stop rewriting subjects"),
-            Flag::new("no-republish", ArgumentKind::Switch, "Stop republishing"),
+            Flag::from_table(stream::NO_TRANSFORM),
+            Flag::from_table(stream::NO_REPUBLISH),
         ],
     ]);
 

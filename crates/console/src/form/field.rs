@@ -2,7 +2,6 @@
 
 use windtunnel_text::capitalized;
 
-use crate::commands::consumer::ACK_WAIT;
 use crate::commands::{ArgumentKind, Flag};
 use crate::complete::known_values;
 use crate::echo::LineBuilder;
@@ -180,8 +179,9 @@ impl Field {
             }
             FieldKind::Part { .. } => name.to_owned(),
             FieldKind::Region => "In which region?".to_owned(),
+            _ if !self.flag.label.is_empty() => self.flag.label.to_owned(),
             _ => {
-                let words = setting_name(self.flag).split('-').map(|word| match word {
+                let words = name.split('-').map(|word| match word {
                     "msg" => "message",
                     "msgs" => "messages",
                     "ttl" => "TTL",
@@ -298,20 +298,5 @@ impl Field {
         {
             add(line, name, clearing_value);
         }
-    }
-}
-
-/// Returns the usual name of a flag's setting, which the CLI often abbreviates.
-fn setting_name(flag: Flag) -> &'static str {
-    match (flag.name, flag.kind) {
-        _ if flag == ACK_WAIT => "ack-wait",
-        ("ack", ArgumentKind::OneOf(_)) => "ack-policy",
-        ("deliver", ArgumentKind::Text) => "deliver-policy",
-        ("discard", _) => "discard-policy",
-        ("dupe-window", _) => "duplicate-window",
-        ("filter", ArgumentKind::Subjects) => "filter-subjects",
-        ("max-pending", _) => "max-ack-pending",
-        ("replay", _) => "replay-policy",
-        (name, _) => name,
     }
 }

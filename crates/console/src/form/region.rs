@@ -6,14 +6,7 @@ use crate::commands::{ArgumentKind, Flag};
 use super::Form;
 use super::field::{Field, FieldKind};
 
-const REGION: Flag = Flag {
-    name: "region",
-    short: None,
-    kind: ArgumentKind::Cluster,
-    default: "",
-    many: false,
-    help: "",
-};
+const REGION: Flag = Flag::new("region", ArgumentKind::Cluster, "");
 
 impl Form {
     /// Joins the variants of one action, each with its region's name, into a form that first asks for the
