@@ -5,49 +5,62 @@
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use windtunnel_engine::nats::go_json;
+use windtunnel_settings::{Setting, consumer, stream};
 
 use super::{HandlerResult, HandlerRun, Invocation};
 use crate::question::{Purpose, Question};
 
-/// Returns the question for a setting that is asked for only if the user declines the defaults.
-fn setting(flag: &'static str, text: &str, default: &str) -> Question {
-    Question::flag(text, flag).with_default(default)
+/// Returns the question for a setting that is asked for only if the user declines the defaults. `text` has
+/// the real CLI's words.
+fn question(setting: &Setting, text: &str) -> Question {
+    let mut words = setting.flag.value_type.words().to_vec();
+    // An abbreviation follows its word, and is not offered.
+    words.dedup_by(|next, word| word.starts_with(*next));
+    Question::flag(text, setting.flag.name).with_default(&setting.default.to_string()).among(words)
 }
 
 fn stream_settings() -> Vec<Question> {
     vec![
-        setting("storage", "Storage", "file").among(["file", "memory"]),
-        setting("replicas", "Replication", "1"),
-        setting("retention", "Retention Policy", "limits").among(["limits", "interest", "workq"]),
-        setting("discard", "Discard Policy", "old").among(["new", "old"]),
-        setting("max-msgs", "Stream Messages Limit", "-1"),
-        setting("max-msgs-per-subject", "Per Subject Messages Limit", "-1"),
-        setting("max-bytes", "Total Stream Size", "-1"),
-        setting("max-age", "Message TTL", "-1"),
-        setting("max-msg-size", "Max Message Size", "-1"),
+        question(&stream::STORAGE, "Storage"),
+        question(&stream::REPLICAS, "Replication"),
+        question(&stream::RETENTION, "Retention Policy"),
+        question(&stream::DISCARD, "Discard Policy"),
+        question(&stream::MAX_MSGS, "Stream Messages Limit"),
+        question(&stream::MAX_MSGS_PER_SUBJECT, "Per Subject Messages Limit"),
+        question(&stream::MAX_BYTES, "Total Stream Size"),
+        question(&stream::MAX_AGE, "Message TTL").with_default("-1"),
+        question(&stream::MAX_MSG_SIZE, "Max Message Size"),
         // Its default depends on the TTL.
-        setting("dupe-window", "Duplicate tracking time window (empty for up to 2m)", ""),
+        question(&stream::DUPLICATE_WINDOW, "Duplicate tracking time window (empty for up to 2m)")
+            .with_default(""),
     ]
 }
 
 fn consumer_settings() -> Vec<Question> {
     vec![
-        setting("deliver", "Start policy (all, new, last, subject, 1h, msg sequence)", "all"),
-        setting("ack", "Acknowledgment policy", "explicit").among(["explicit", "all", "none"]),
-        setting("replay", "Replay policy", "instant").among(["instant", "original"]),
-        setting("filter", "Filter Stream by subjects (empty for all)", ""),
-        setting("max-deliver", "Maximum Allowed Deliveries", "-1"),
-        setting("max-pending", "Maximum Acknowledgments Pending", "0"),
+        question(
+            &consumer::DELIVER_POLICY,
+            "Start policy (all, new, last, subject, 1h, msg sequence)",
+        ),
+        question(&consumer::ACK_POLICY, "Acknowledgment policy")
+            .with_default("explicit")
+            .among(["explicit", "all", "none"]),
+        question(&consumer::REPLAY_POLICY, "Replay policy"),
+        question(&consumer::FILTER_SUBJECTS, "Filter Stream by subjects (empty for all)"),
+        question(&consumer::MAX_DELIVER, "Maximum Allowed Deliveries"),
+        question(&consumer::MAX_ACK_PENDING, "Maximum Acknowledgments Pending").with_default("0"),
     ]
 }
 
 /// Returns the questions of `nats stream add`.
 pub(super) fn stream_questions(invocation: &Invocation) -> Vec<Question> {
-    let has_message_source =
-        ["subjects", "mirror", "source"].iter().any(|flag| invocation.has_flag(flag));
+    let has_message_source = [stream::SUBJECTS, stream::MIRROR, stream::SOURCES]
+        .iter()
+        .any(|it| invocation.has_flag(it.flag.name));
     let essential = [
         invocation.arg(0).is_none().then(|| Question::argument("Stream Name")),
-        (!has_message_source).then(|| Question::flag("Subjects, such as orders.*", "subjects")),
+        (!has_message_source)
+            .then(|| Question::flag("Subjects, such as orders.*", stream::SUBJECTS.flag.name)),
     ];
     questions(invocation, essential, stream_settings())
 }
@@ -55,9 +68,11 @@ pub(super) fn stream_questions(invocation: &Invocation) -> Vec<Question> {
 /// Returns the questions of `nats consumer add`, besides that for the stream.
 pub(super) fn consumer_questions(invocation: &Invocation) -> Vec<Question> {
     let has_name = invocation.arg(1).is_some() || invocation.is_on("ephemeral");
-    let has_kind = ["pull", "target", "defaults"].iter().any(|flag| invocation.has_flag(flag));
+    let has_kind = [consumer::PULL.name, consumer::DELIVER_SUBJECT.flag.name, "defaults"]
+        .iter()
+        .any(|flag| invocation.has_flag(flag));
     let target =
-        || Question::flag("Delivery target (empty for Pull Consumers)", "target").with_default("");
+        || question(&consumer::DELIVER_SUBJECT, "Delivery target (empty for Pull Consumers)");
     let essential =
         [(!has_name).then(|| Question::argument("Consumer name")), (!has_kind).then(target)];
     questions(invocation, essential, consumer_settings())
