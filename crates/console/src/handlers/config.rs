@@ -1,12 +1,13 @@
 //! Makes a stream's configuration from the flags of `nats stream add` and `edit`.
 
 use serde::Deserialize;
+use serde_json::{Value, json};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{
-    Compression, Discard, External, PersistMode, Placement, Republish, Retention, Storage,
-    StreamConfig, StreamSource, SubjectTransform,
+    External, PersistMode, Placement, Republish, StreamConfig, StreamSource, SubjectTransform,
 };
 use windtunnel_engine::nats::go_json;
+use windtunnel_settings::{Setting, ValueType, parts, stream};
 use windtunnel_text::comma;
 
 use super::Invocation;
@@ -19,8 +20,10 @@ const INCOMPLETE_TRANSFORM: &str =
 
 /// Returns the configuration that `nats stream add --defaults` starts from.
 pub(super) fn defaults(name: &str, invocation: &Invocation) -> StreamConfig {
-    let max_age = invocation.span("max-age").unwrap_or(Span::ZERO);
-    let duplicate_window = Span::secs(if invocation.has_flag("mirror") { 0 } else { 120 });
+    let max_age = invocation.span(stream::MAX_AGE.flag.name).unwrap_or(Span::ZERO);
+    let usual_window = Span(stream::DUPLICATE_WINDOW.default.number().unsigned_abs());
+    let duplicate_window =
+        if invocation.has_flag(stream::MIRROR.flag.name) { Span::ZERO } else { usual_window };
     let duplicate_window =
         if max_age > Span::ZERO { duplicate_window.min(max_age) } else { duplicate_window };
     StreamConfig {
@@ -39,126 +42,76 @@ pub(super) fn defaults(name: &str, invocation: &Invocation) -> StreamConfig {
 
 /// Changes a configuration according to the flags of a line.
 pub(super) fn apply(config: &mut StreamConfig, invocation: &Invocation) -> Result<(), String> {
-    apply_text_flags(config, invocation);
-    apply_limits(config, invocation)?;
-    for (flag, field) in [
-        ("discard-per-subject", &mut config.discard_new_per_subject),
-        ("allow-rollup", &mut config.allow_rollup_hdrs),
-        ("deny-delete", &mut config.deny_delete),
-        ("deny-purge", &mut config.deny_purge),
-        ("allow-direct", &mut config.allow_direct),
-        ("allow-mirror-direct", &mut config.mirror_direct),
-        ("allow-msg-ttl", &mut config.allow_msg_ttl),
-        ("allow-batch", &mut config.allow_atomic),
-        ("allow-fast", &mut config.allow_batched),
-        ("allow-counter", &mut config.allow_msg_counter),
-        ("allow-schedules", &mut config.allow_msg_schedules),
-    ] {
-        if let Some(on) = invocation.toggle(flag) {
-            *field = on;
+    check_limits(invocation)?;
+    let mut json = json!(config);
+    for setting in stream::ALL {
+        if let Some(value) = flag_value(setting, invocation) {
+            json[setting.field] = value;
         }
     }
-    if let Some(ack) = invocation.toggle("ack") {
-        config.no_ack = !ack;
+    for part in stream::CONSUMER_LIMITS.parts {
+        if let Some(value) = flag_value(part, invocation) {
+            json[stream::CONSUMER_LIMITS.field][part.field] = value;
+        }
     }
-    if invocation.has_flag("metadata") {
-        config.metadata = invocation.metadata();
+    *config = serde_json::from_value(json).map_err(|why| why.to_string())?;
+    match invocation.text("persist-mode") {
+        Some("async") => config.persist_mode = PersistMode::Async,
+        Some(_) => config.persist_mode = PersistMode::Default,
+        None => {}
     }
     apply_placement(config, invocation);
     apply_origins(config, invocation)?;
     apply_rewrites(config, invocation)
 }
 
-/// Applies the flags that take text. The parser has refused unknown words, so each `Some(_)` below stands for
-/// the one remaining choice.
-fn apply_text_flags(config: &mut StreamConfig, invocation: &Invocation) {
-    if invocation.has_flag("subjects") {
-        let subjects = invocation.patterns("subjects");
-        config.subjects = subjects.map(str::to_owned).collect();
+/// Refuses the numbers that the CLI does not send to the server.
+fn check_limits(invocation: &Invocation) -> Result<(), String> {
+    if invocation.number(stream::REPLICAS.flag.name).is_some_and(|replicas| replicas < 1) {
+        return Err("replicas should be >= 1".to_owned());
     }
-    if let Some(text) = invocation.text("description") {
-        config.description = text.to_owned();
-    }
-    match invocation.text("storage") {
-        Some("memory" | "m") => config.storage = Storage::Memory,
-        Some(_) => config.storage = Storage::File,
-        None => {}
-    }
-    match invocation.text("compression") {
-        Some("s2") => config.compression = Compression::S2,
-        Some(_) => config.compression = Compression::None,
-        None => {}
-    }
-    match invocation.text("retention") {
-        Some("interest") => config.retention = Retention::Interest,
-        Some("workq" | "work") => config.retention = Retention::WorkQueue,
-        Some(_) => config.retention = Retention::Limits,
-        None => {}
-    }
-    match invocation.text("persist-mode") {
-        Some("async") => config.persist_mode = PersistMode::Async,
-        Some(_) => config.persist_mode = PersistMode::Default,
-        None => {}
-    }
-    match invocation.text("discard") {
-        Some("new") => config.discard = Discard::New,
-        Some(_) => config.discard = Discard::Old,
-        None => {}
-    }
-}
-
-fn apply_limits(config: &mut StreamConfig, invocation: &Invocation) -> Result<(), String> {
-    if let Some(replicas) = invocation.number("replicas") {
-        if replicas < 1 {
-            return Err("replicas should be >= 1".to_owned());
-        }
-        config.num_replicas = replicas;
-    }
-    // To the CLI, zero means "not given".
-    for (flag, field) in [
-        ("max-msgs", &mut config.max_msgs),
-        ("max-msgs-per-subject", &mut config.max_msgs_per_subject),
-        ("max-consumers", &mut config.max_consumers),
-        ("limit-consumer-max-pending", &mut config.consumer_limits.max_ack_pending),
-    ] {
-        if let Some(n) = invocation.number(flag).filter(|n| *n != 0) {
-            *field = n;
-        }
-    }
-    if let Some(bytes) = invocation.bytes("max-bytes").filter(|n| *n != 0) {
-        // Any negative size becomes -1, which means no limit.
-        config.max_bytes = bytes.max(-1);
-    }
-    if let Some(bytes) = invocation.bytes("max-msg-size").filter(|n| *n != 0) {
-        config.max_msg_size = i32::try_from(bytes.max(-1)).map_err(|_| {
-            let bytes = comma(bytes.into());
-            let max = comma(i32::MAX.into());
-            format!("max value size {bytes} is too big maximum is {max}")
-        })?;
-    }
-    if let Some(seq) = invocation.unsigned("first-sequence") {
-        config.first_seq = seq;
-    }
-    for (flag, field) in [
-        ("max-age", &mut config.max_age),
-        ("dupe-window", &mut config.duplicate_window),
-        ("subject-del-markers-ttl", &mut config.subject_delete_marker_ttl),
-        ("limit-consumer-inactive", &mut config.consumer_limits.inactive_threshold),
-    ] {
-        if let Some(span) = invocation.span(flag) {
-            *field = nanos(span);
-        }
+    if let Some(bytes) = invocation.bytes(stream::MAX_MSG_SIZE.flag.name)
+        && let Some((_, max)) = stream::MAX_MSG_SIZE.range
+        && bytes > max
+    {
+        let [bytes, max] = [bytes, max].map(|size| comma(size.into()));
+        return Err(format!("max value size {bytes} is too big maximum is {max}"));
     }
     Ok(())
 }
 
+/// Returns the JSON of a setting if the line sets it. Origins and objects have functions of their own.
+fn flag_value(setting: &Setting, invocation: &Invocation) -> Option<Value> {
+    let flag = setting.flag.name;
+    let text = invocation.text(flag)?;
+    Some(match setting.value_type {
+        ValueType::Switch => json!(invocation.is_on(flag) != setting.flag.is_inverse),
+        ValueType::Count if *setting == stream::FIRST_SEQUENCE => json!(invocation.unsigned(flag)?),
+        // To the CLI, zero means "not given", and any negative size means no limit.
+        ValueType::Count => json!(invocation.number(flag).filter(|n| *n != 0)?),
+        ValueType::Bytes => json!(invocation.bytes(flag).filter(|n| *n != 0)?.max(-1)),
+        ValueType::Duration => json!(nanos(invocation.span(flag)?)),
+        // The CLI's words are those of JSON, or their beginnings.
+        ValueType::Choice(words) => json!(words.iter().find(|word| word.starts_with(text))?),
+        ValueType::Text | ValueType::Subject => json!(text),
+        ValueType::Subjects => invocation.patterns(flag).collect(),
+        ValueType::Pairs => json!(invocation.metadata()),
+        ValueType::Origin
+        | ValueType::Object
+        | ValueType::Time
+        | ValueType::Bucket
+        | ValueType::Domain => return None,
+    })
+}
+
 fn apply_placement(config: &mut StreamConfig, invocation: &Invocation) {
-    let tags = [invocation.values("tag"), invocation.values("tags")].concat();
-    if !invocation.has_flag("cluster") && tags.is_empty() {
+    let tags =
+        [invocation.values(stream::TAG.name), invocation.values(parts::TAGS.flag.name)].concat();
+    if !invocation.has_flag(parts::CLUSTER.flag.name) && tags.is_empty() {
         return;
     }
     let mut placement = config.placement.take().unwrap_or_default();
-    if let Some(cluster) = invocation.text("cluster") {
+    if let Some(cluster) = invocation.text(parts::CLUSTER.flag.name) {
         placement.cluster = cluster.to_owned();
     }
     if !tags.is_empty() {
@@ -168,20 +121,20 @@ fn apply_placement(config: &mut StreamConfig, invocation: &Invocation) {
 }
 
 fn apply_origins(config: &mut StreamConfig, invocation: &Invocation) -> Result<(), String> {
-    if invocation.is_on("no-mirror") {
+    if invocation.is_on(stream::NO_MIRROR.name) {
         config.mirror = None;
         // Only a mirror can answer reads for another stream.
         config.mirror_direct = false;
     }
-    if let Some(text) = invocation.text("mirror") {
+    if let Some(text) = invocation.text(stream::MIRROR.flag.name) {
         config.mirror = Some(parse_origin(text)?);
     }
     if invocation.is_on("no-source") {
         config.sources.clear();
     }
-    if invocation.has_flag("source") {
+    if invocation.has_flag(stream::SOURCES.flag.name) {
         config.sources = invocation
-            .values("source")
+            .values(stream::SOURCES.flag.name)
             .iter()
             .map(|text| parse_origin(text))
             .collect::<Result<_, _>>()?;
@@ -213,25 +166,31 @@ fn parse_origin(text: &str) -> Result<StreamSource, String> {
 
 /// Applies the flags for republishing and for the subject transform.
 fn apply_rewrites(config: &mut StreamConfig, invocation: &Invocation) -> Result<(), String> {
-    if invocation.is_on("no-republish") {
+    if invocation.is_on(stream::NO_REPUBLISH.name) {
         config.republish = None;
     }
-    match (invocation.text("republish-source"), invocation.text("republish-destination")) {
+    match (
+        invocation.text(parts::REPUBLISH_SOURCE.flag.name),
+        invocation.text(parts::REPUBLISH_DESTINATION.flag.name),
+    ) {
         (Some(src), Some(dest)) => {
             config.republish = Some(Republish {
                 src: src.to_owned(),
                 dest: dest.to_owned(),
-                headers_only: invocation.is_on("republish-headers"),
+                headers_only: invocation.is_on(parts::REPUBLISH_HEADERS.flag.name),
             });
         }
-        (None, None) if !invocation.is_on("republish-headers") => {}
+        (None, None) if !invocation.is_on(parts::REPUBLISH_HEADERS.flag.name) => {}
         (None, None) => return Err(format!("{INCOMPLETE_REPUBLISH} when using --headers-only")),
         _ => return Err(INCOMPLETE_REPUBLISH.to_owned()),
     }
-    if invocation.is_on("no-transform") {
+    if invocation.is_on(stream::NO_TRANSFORM.name) {
         config.subject_transform = None;
     }
-    match (invocation.text("transform-source"), invocation.text("transform-destination")) {
+    match (
+        invocation.text(parts::TRANSFORM_SOURCE.flag.name),
+        invocation.text(parts::TRANSFORM_DESTINATION.flag.name),
+    ) {
         (Some(src), Some(dest)) => {
             config.subject_transform =
                 Some(SubjectTransform { src: src.to_owned(), dest: dest.to_owned() });
