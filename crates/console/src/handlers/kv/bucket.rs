@@ -3,6 +3,7 @@
 use windtunnel_engine::client::kv::{Bucket, KvResult, Op, OpKind};
 use windtunnel_engine::nats::api::{Compression, SourceInfo, Storage, StreamConfig, StreamInfo};
 use windtunnel_engine::nats::time::go_duration;
+use windtunnel_settings::{bucket as settings, parts, stream};
 use windtunnel_text::comma;
 
 use super::{execute, op, status};
@@ -48,45 +49,49 @@ fn apply(bucket: &mut Bucket, invocation: &Invocation) -> Result<(), String> {
         n => Ok(n.map(|n| u32::try_from(n).unwrap_or(u32::MAX))),
     };
     // To Go's client, 0 means 1. If a number is too large, the client or the server says so.
-    bucket.history = count("history")?.unwrap_or(bucket.history).max(1);
-    bucket.replicas = count("replicas")?.unwrap_or(bucket.replicas).max(1);
-    bucket.ttl = invocation.span("ttl").unwrap_or(bucket.ttl);
+    bucket.history = count(settings::HISTORY.flag.name)?.unwrap_or(bucket.history).max(1);
+    bucket.replicas = count(settings::REPLICAS.flag.name)?.unwrap_or(bucket.replicas).max(1);
+    bucket.ttl = invocation.span(settings::TTL.flag.name).unwrap_or(bucket.ttl);
     let limit = |flag: &str, old: Option<u64>| match invocation.bytes(flag) {
         Some(bytes) => u64::try_from(bytes).ok().filter(|bytes| *bytes > 0),
         None => old,
     };
-    bucket.max_value_size = limit("max-value-size", bucket.max_value_size);
-    bucket.max_bytes = limit("max-bucket-size", bucket.max_bytes);
-    if let Some(ttl) = invocation.span("marker-ttl") {
+    bucket.max_value_size = limit(settings::MAX_VALUE_SIZE.flag.name, bucket.max_value_size);
+    bucket.max_bytes = limit(settings::MAX_BYTES.flag.name, bucket.max_bytes);
+    if let Some(ttl) = invocation.span(settings::MARKER_TTL.flag.name) {
         bucket.marker_ttl = Some(ttl).filter(|ttl| ttl.as_nanos() > 0);
     }
     for (flag, field) in [
-        ("description", &mut bucket.description),
-        ("cluster", &mut bucket.cluster),
-        ("republish-source", &mut bucket.republish_source),
-        ("republish-destination", &mut bucket.republish_destination),
-        ("mirror", &mut bucket.mirror),
-        ("mirror-domain", &mut bucket.mirror_domain),
+        (settings::DESCRIPTION.flag.name, &mut bucket.description),
+        (parts::CLUSTER.flag.name, &mut bucket.cluster),
+        (parts::REPUBLISH_SOURCE.flag.name, &mut bucket.republish_source),
+        (parts::REPUBLISH_DESTINATION.flag.name, &mut bucket.republish_destination),
+        (settings::MIRROR.flag.name, &mut bucket.mirror),
+        (settings::MIRROR_DOMAIN.name, &mut bucket.mirror_domain),
     ] {
         if let Some(text) = invocation.text(flag) {
             text.clone_into(field);
         }
     }
-    for (flag, field) in [("tags", &mut bucket.tags), ("source", &mut bucket.sources)] {
+    for (flag, field) in [
+        (parts::TAGS.flag.name, &mut bucket.tags),
+        (settings::SOURCES.flag.name, &mut bucket.sources),
+    ] {
         if invocation.has_flag(flag) {
             let words = invocation.values(flag).iter().flat_map(|words| words.split(','));
             *field = words.map(str::to_owned).collect();
         }
     }
     bucket.metadata.extend(invocation.metadata());
-    bucket.compression = invocation.toggle("compress").unwrap_or(bucket.compression);
-    bucket.republish_headers |= invocation.is_on("republish-headers");
-    match invocation.text("storage") {
+    bucket.compression =
+        invocation.toggle(settings::COMPRESSION.flag.name).unwrap_or(bucket.compression);
+    bucket.republish_headers |= invocation.is_on(parts::REPUBLISH_HEADERS.flag.name);
+    match invocation.text(settings::STORAGE.flag.name) {
         Some(word) if word.starts_with('m') => bucket.storage = Some(Storage::Memory),
         Some(_) => bucket.storage = Some(Storage::File),
         None => {}
     }
-    if invocation.is_on("no-mirror") {
+    if invocation.is_on(stream::NO_MIRROR.name) {
         bucket.mirror.clear();
     }
     Ok(())

@@ -7,6 +7,7 @@ use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{
     Compression, Placement, Storage, StreamConfig, StreamInfo, to_json_text,
 };
+use windtunnel_settings::{parts, store};
 
 use super::{execute, print_failure, show, try_execute};
 use crate::handlers::kv::name_in_use_error;
@@ -17,17 +18,19 @@ use crate::handlers::{HandlerResult, HandlerRun, Invocation};
 pub(crate) fn add(run: &mut HandlerRun<'_>, invocation: &Invocation) -> HandlerResult {
     let bucket = invocation.word(0);
     let config = BucketConfig {
-        description: invocation.text("description").unwrap_or_default().to_owned(),
-        ttl: invocation.span("ttl").filter(|ttl| *ttl > Span::ZERO),
-        max_bytes: invocation.bytes("max-bucket-size").and_then(|size| u64::try_from(size).ok()),
-        storage: match invocation.text("storage") {
+        description: invocation.text(store::DESCRIPTION.flag.name).unwrap_or_default().to_owned(),
+        ttl: invocation.span(store::TTL.flag.name).filter(|ttl| *ttl > Span::ZERO),
+        max_bytes: invocation
+            .bytes(store::MAX_BYTES.flag.name)
+            .and_then(|size| u64::try_from(size).ok()),
+        storage: match invocation.text(store::STORAGE.flag.name) {
             Some("memory" | "m") => Some(Storage::Memory),
             _ => None,
         },
-        replicas: invocation.number("replicas").and_then(|n| u32::try_from(n).ok()),
-        cluster: invocation.text("cluster").unwrap_or_default().to_owned(),
-        tags: invocation.values("tags").to_vec(),
-        compression: invocation.is_on("compress"),
+        replicas: invocation.number(store::REPLICAS.flag.name).and_then(|n| u32::try_from(n).ok()),
+        cluster: invocation.text(parts::CLUSTER.flag.name).unwrap_or_default().to_owned(),
+        tags: invocation.values(parts::TAGS.flag.name).to_vec(),
+        compression: invocation.is_on(store::COMPRESSION.flag.name),
         metadata: invocation.metadata(),
     };
     let created = Op { config: Some(config.into()), ..Op::object(OpKind::Add, bucket, "") };
@@ -55,31 +58,34 @@ pub(crate) fn edit(run: &mut HandlerRun<'_>, invocation: &Invocation) -> Handler
 }
 
 fn apply_flags(config: &mut StreamConfig, invocation: &Invocation) {
-    if let Some(text) = invocation.text("description") {
+    if let Some(text) = invocation.text(store::DESCRIPTION.flag.name) {
         config.description = text.to_owned();
     }
-    if let Some(ttl) = invocation.span("ttl") {
+    if let Some(ttl) = invocation.span(store::TTL.flag.name) {
         config.max_age = i64::try_from(ttl.as_nanos()).unwrap_or(i64::MAX);
     }
-    if let Some(size) = invocation.bytes("max-bucket-size") {
+    if let Some(size) = invocation.bytes(store::MAX_BYTES.flag.name) {
         config.max_bytes = size.max(-1);
     }
-    if let Some(replicas) = invocation.number("replicas") {
+    if let Some(replicas) = invocation.number(store::REPLICAS.flag.name) {
         config.num_replicas = replicas;
     }
-    match invocation.toggle("compress") {
+    match invocation.toggle(store::COMPRESSION.flag.name) {
         Some(true) => config.compression = Compression::S2,
         Some(false) => config.compression = Compression::None,
         None => {}
     }
-    if invocation.has_flag("cluster") || invocation.has_flag("tags") {
+    if invocation.has_flag(parts::CLUSTER.flag.name) || invocation.has_flag(parts::TAGS.flag.name) {
         let old = config.placement.take().unwrap_or_default();
-        let cluster = invocation.text("cluster").map_or(old.cluster, str::to_owned);
-        let tags =
-            if invocation.has_flag("tags") { invocation.values("tags").to_vec() } else { old.tags };
+        let cluster = invocation.text(parts::CLUSTER.flag.name).map_or(old.cluster, str::to_owned);
+        let tags = if invocation.has_flag(parts::TAGS.flag.name) {
+            invocation.values(parts::TAGS.flag.name).to_vec()
+        } else {
+            old.tags
+        };
         config.placement = Some(Placement { cluster, tags, ..Placement::default() });
     }
-    if invocation.has_flag("metadata") {
+    if invocation.has_flag(store::METADATA.flag.name) {
         config.metadata = invocation.metadata();
     }
 }
