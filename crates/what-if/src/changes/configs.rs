@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 use windtunnel_engine::client::{Behaviour, Call, ConsumerDraft, Draft, kv, object};
 use windtunnel_engine::world::bucket::BucketKind;
+use windtunnel_settings::{bucket, consumer};
 
 use super::plan::{Plan, api_subject, edit_body};
 
@@ -21,12 +22,12 @@ struct Alias {
 }
 
 const ALIASES: [Alias; 6] = [
-    Alias { own: "replicas", api: "num_replicas" },
-    Alias { own: "ttl", api: "max_age" },
-    Alias { own: "history", api: "max_msgs_per_subject" },
-    Alias { own: "max_value_size", api: "max_msg_size" },
-    Alias { own: "deliver", api: "deliver_policy" },
-    Alias { own: "filters", api: "filter_subjects" },
+    Alias { own: "replicas", api: bucket::REPLICAS.field },
+    Alias { own: "ttl", api: bucket::TTL.field },
+    Alias { own: "history", api: bucket::HISTORY.field },
+    Alias { own: "max_value_size", api: bucket::MAX_VALUE_SIZE.field },
+    Alias { own: "deliver", api: consumer::DELIVER_POLICY.field },
+    Alias { own: "filters", api: consumer::FILTER_SUBJECTS.field },
 ];
 
 /// The kind of thing that has a configuration.

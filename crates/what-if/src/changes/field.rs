@@ -7,6 +7,7 @@ use serde_json::{Value as Json, json};
 use windtunnel_engine::client::user_program::ProgramInput;
 use windtunnel_engine::client::user_program::protocol::EffectKind;
 use windtunnel_engine::world::{Input, World};
+use windtunnel_settings::{bucket, consumer, stream};
 
 use super::configs::{
     Config, Configured, Owner, RecordedConfig, for_each_config, recorded_configs,
@@ -16,6 +17,23 @@ use super::outline::Outline;
 use super::plan::Plan;
 use super::value::{Value, ValueType};
 use crate::run::RecordedRun;
+
+// The fields that have rules between them. A pattern can name only a constant.
+const ACK_POLICY: &str = consumer::ACK_POLICY.field;
+const ACK_WAIT: &str = consumer::ACK_WAIT.field;
+const BACKOFF: &str = consumer::BACKOFF.field;
+const DELIVER_POLICY: &str = consumer::DELIVER_POLICY.field;
+const DISCARD: &str = stream::DISCARD.field;
+const DUPLICATE_WINDOW: &str = stream::DUPLICATE_WINDOW.field;
+const FILTER_SUBJECT: &str = consumer::FILTER_SUBJECT.field;
+const FILTER_SUBJECTS: &str = consumer::FILTER_SUBJECTS.field;
+const MAX_ACK_PENDING: &str = consumer::MAX_ACK_PENDING.field;
+const MAX_AGE: &str = stream::MAX_AGE.field;
+const MAX_BYTES: &str = stream::MAX_BYTES.field;
+const MAX_DELIVER: &str = consumer::MAX_DELIVER.field;
+const MAX_MSGS: &str = stream::MAX_MSGS.field;
+const MIRROR: &str = stream::MIRROR.field;
+const SOURCES: &str = stream::SOURCES.field;
 
 /// The target of a change of a configuration: a stream, or one of its consumers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -96,8 +114,9 @@ impl Field {
     }
 
     fn read(&self, value_type: &ValueType, config: &Config) -> Value {
-        let items = || config.get(self.key).and_then(Json::as_array).into_iter().flatten();
-        match (value_type, config.get(self.key)) {
+        let items =
+            || config.get(self.setting.field).and_then(Json::as_array).into_iter().flatten();
+        match (value_type, config.get(self.setting.field)) {
             (ValueType::Choice(_), Some(Json::String(word))) => {
                 value_type.parse(word).unwrap_or_else(|| Value::Text(word.clone()))
             }
@@ -107,21 +126,24 @@ impl Field {
             }
             (ValueType::Delays, _) => Value::Delays(items().filter_map(Json::as_u64).collect()),
             (ValueType::Subjects, _) => {
-                let subjects = items().chain(config.get("filter_subject")).filter_map(Json::as_str);
+                let subjects = items().chain(config.get(FILTER_SUBJECT)).filter_map(Json::as_str);
                 Value::Text(subjects.collect::<Vec<_>>().join(" "))
             }
-            _ => {
-                Value::Number(positive(config, self.key).unwrap_or_else(|| self.default_in(config)))
-            }
+            _ => Value::Number(
+                positive(config, self.setting.field).unwrap_or_else(|| self.default_in(config)),
+            ),
         }
     }
 
     fn default_in(&self, config: &Config) -> u64 {
-        match self.key {
-            "duplicate_window" if is_set(config, "mirror") || is_set(config, "sources") => 0,
-            "duplicate_window" => positive(config, "max_age").unwrap_or(u64::MAX).min(self.default),
-            "max_ack_pending" if config.get(self.key) == Some(&json!(-1)) => 0,
-            _ => self.default,
+        let default = self.setting.default.number().unsigned_abs();
+        match self.setting.field {
+            DUPLICATE_WINDOW if is_set(config, MIRROR) || is_set(config, SOURCES) => 0,
+            DUPLICATE_WINDOW => positive(config, MAX_AGE).unwrap_or(u64::MAX).min(default),
+            MAX_ACK_PENDING if config.get(MAX_ACK_PENDING) == Some(&json!(-1)) => 0,
+            // A client gives a bucket its history. A stream without one has no limit.
+            _ if *self.setting == bucket::HISTORY => 0,
+            _ => default,
         }
     }
 
@@ -129,28 +151,28 @@ impl Field {
         let json = match (value_type, value) {
             (ValueType::Choice(_), _) => json!(value_type.format(value)),
             (_, Value::Number(0)) => {
-                config.remove(self.key);
+                config.remove(self.setting.field);
                 return;
             }
             (_, Value::Text(subjects)) => json!(subjects.split_whitespace().collect::<Vec<_>>()),
             _ => json!(value),
         };
-        config.insert(self.key.to_owned(), json);
+        config.insert(self.setting.field.to_owned(), json);
     }
 
     /// Changes the fields that would contradict the new value of this one.
     fn adjust_others(&self, config: &mut Config) {
-        match self.key {
-            "max_age" => {
-                if let Some(age) = positive(config, "max_age")
-                    && positive(config, "duplicate_window").is_some_and(|window| window > age)
+        match self.setting.field {
+            MAX_AGE => {
+                if let Some(age) = positive(config, MAX_AGE)
+                    && positive(config, DUPLICATE_WINDOW).is_some_and(|window| window > age)
                 {
-                    config.insert("duplicate_window".to_owned(), json!(age));
+                    config.insert(DUPLICATE_WINDOW.to_owned(), json!(age));
                 }
             }
-            "deliver_policy" => config.retain(|key, _| !key.starts_with("opt_start_")),
-            "filter_subjects" => _ = config.remove("filter_subject"),
-            "ack_policy" if has_no_acks(config) => _ = config.remove("max_ack_pending"),
+            DELIVER_POLICY => config.retain(|key, _| !key.starts_with("opt_start_")),
+            FILTER_SUBJECTS => _ = config.remove(FILTER_SUBJECT),
+            ACK_POLICY if has_no_acks(config) => _ = config.remove(MAX_ACK_PENDING),
             _ => {}
         }
     }
@@ -158,13 +180,11 @@ impl Field {
     /// Returns whether other fields leave this one without any effect.
     fn is_overridden(&self, config: &Config, owner: Owner) -> bool {
         let expects_no_acks = owner == Owner::Consumer && has_no_acks(config);
-        match self.key {
-            "ack_wait" => expects_no_acks || is_set(config, "backoff"),
-            "backoff" | "max_deliver" | "max_ack_pending" => expects_no_acks,
-            "discard" => {
-                positive(config, "max_msgs").or_else(|| positive(config, "max_bytes")).is_none()
-            }
-            "duplicate_window" => is_set(config, "mirror"),
+        match self.setting.field {
+            ACK_WAIT => expects_no_acks || is_set(config, BACKOFF),
+            BACKOFF | MAX_DELIVER | MAX_ACK_PENDING => expects_no_acks,
+            DISCARD => positive(config, MAX_MSGS).or_else(|| positive(config, MAX_BYTES)).is_none(),
+            DUPLICATE_WINDOW => is_set(config, MIRROR),
             _ => false,
         }
     }
@@ -182,7 +202,7 @@ fn is_set(config: &Config, key: &str) -> bool {
 }
 
 fn has_no_acks(config: &Config) -> bool {
-    config.get("ack_policy").is_none_or(|policy| policy == "none")
+    config.get(ACK_POLICY).is_none_or(|policy| policy == "none")
 }
 
 impl RecordedRun {

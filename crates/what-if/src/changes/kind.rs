@@ -1,5 +1,7 @@
 //! The rows of the table of changes.
 
+use windtunnel_settings::Setting;
+
 use super::configs::Owner;
 use super::plan::Plan;
 use super::thing::Thing;
@@ -72,12 +74,9 @@ pub(super) enum Scope {
 /// A field of a configuration.
 #[derive(Debug)]
 pub(super) struct Field {
-    /// Its name in the JetStream API.
-    pub(super) key: &'static str,
+    pub(super) setting: &'static Setting,
     /// The things that have it.
     pub(super) owners: &'static [Owner],
-    /// The number that the server uses if it is missing or zero.
-    pub(super) default: u64,
 }
 
 /// A place that sets a value.

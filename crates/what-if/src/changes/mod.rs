@@ -188,7 +188,7 @@ impl ChangeKind {
     /// Returns the name of its field in the JetStream API, if it is a setting of a stream or consumer.
     pub const fn api_name(&self) -> Option<&'static str> {
         match &self.scope {
-            Scope::Config(field) => Some(field.key),
+            Scope::Config(field) => Some(field.setting.field),
             Scope::Run { .. } => None,
         }
     }
