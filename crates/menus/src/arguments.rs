@@ -19,6 +19,8 @@ use windtunnel_engine::world::{ClusterId, StreamView, World};
 use windtunnel_query::Entity;
 use windtunnel_query::copies::promotion::{is_same, origin_of};
 use windtunnel_query::streams::stream_content::{StoredMessage, get, newest};
+use windtunnel_settings::bucket::HISTORY;
+use windtunnel_settings::stream::{REPLICAS, SUBJECTS};
 
 use super::add_app::{cluster_of, stream_of};
 use super::growth;
@@ -63,7 +65,7 @@ impl<'a> Selection<'a> {
 
     /// Returns the value for a placeholder.
     pub(crate) fn value(&self, placeholder: &str) -> Option<String> {
-        // `{=field}` is a field of the configuration; `{new:NAME}` is that name, made unique.
+        // A form asks for `=field` of the configuration; `{new:NAME}` is that name, made unique.
         if let Some(field) = placeholder.strip_prefix('=') {
             return self.setting(field);
         }
@@ -136,11 +138,11 @@ impl<'a> Selection<'a> {
             "tasks" => self.task_subject().map(|_| String::new())?,
             "text" => self.text().unwrap_or_else(|| "hello".to_owned()),
             "next" => next_value(&self.text()?),
-            "history" => self.setting("max_msgs_per_subject")?,
+            "history" => self.setting(HISTORY.field)?,
             "replicas" => replicas_for(self.world, self.target).to_string(),
             "kept" => {
                 let servers = self.world.topology().cluster(self.target)?.servers.len();
-                servers.min(self.setting("num_replicas")?.parse().ok()?).to_string()
+                servers.min(self.setting(REPLICAS.field)?.parse().ok()?).to_string()
             }
             "domain" if shares_jetstream(self.world, self.place(), self.target) => String::new(),
             "domain" => domain(self.world, self.place()),
@@ -292,7 +294,7 @@ impl<'a> Selection<'a> {
                 };
                 let values: Vec<String> = values.iter().map(word).collect();
                 // Subjects stand in one line, sources in a line each.
-                values.join(if name == "subjects" { "," } else { "\n" })
+                values.join(if name == SUBJECTS.field { "," } else { "\n" })
             }
             Some(value) => value.to_string(),
         })

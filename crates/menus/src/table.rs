@@ -115,7 +115,7 @@ pub(crate) const USE_AS_SOURCE: MenuAction = action(AppliesTo::Stream, "Use as s
 pub(crate) const ADD_SOURCE: MenuAction = action(
     AppliesTo::Stream,
     "Add source{others}",
-    "stream edit {stream} --source={=sources} --source.stream=?{other} --source.filter=? \
+    "stream edit {stream} --source={=} --source.stream=?{other} --source.filter=? \
      --source.transform=? --force",
 );
 
@@ -168,9 +168,8 @@ pub const ACTIONS: &[MenuAction] = &[
     action(
         AppliesTo::Stream,
         "Edit",
-        "stream edit {stream} --subjects=?{=subjects} --max-msgs=?{=max_msgs} --max-age=?{=max_age} \
-         --max-bytes=?{=max_bytes} --max-msgs-per-subject=?{=max_msgs_per_subject} --discard=?{=discard} \
-         --dupe-window=?{=duplicate_window} --replicas=?{=num_replicas} --force",
+        "stream edit {stream} --subjects=?{=} --max-msgs=?{=} --max-age=?{=} --max-bytes=?{=} \
+         --max-msgs-per-subject=?{=} --discard=?{=} --dupe-window=?{=} --replicas=?{=} --force",
     ),
     action(AppliesTo::Stream, "Read messages", "stream view {stream}"),
     action(AppliesTo::Stream, "Add worker", "app add worker --stream={stream} --cluster={cluster}"),
@@ -187,8 +186,7 @@ pub const ACTIONS: &[MenuAction] = &[
     action(
         AppliesTo::Consumer,
         "Edit",
-        "consumer edit {stream} {consumer} --wait=?{=ack_wait} --max-deliver=?{=max_deliver} \
-         --max-pending=?{=max_ack_pending} --force",
+        "consumer edit {stream} {consumer} --wait=?{=} --max-deliver=?{=} --max-pending=?{=} --force",
     ),
     action(
         AppliesTo::Consumer,
@@ -206,11 +204,7 @@ pub const ACTIONS: &[MenuAction] = &[
     action(AppliesTo::Bucket, "Put", "kv put {bucket} ?db.host ?db-1"),
     action(AppliesTo::Bucket, "Watch", "kv watch {bucket}"),
     action(AppliesTo::Bucket, "List keys", "kv ls {bucket} --display-value"),
-    action(
-        AppliesTo::Bucket,
-        "Edit",
-        "kv edit {bucket} --history=?{=max_msgs_per_subject} --ttl=?{=max_age} --replicas=?{=num_replicas}",
-    ),
+    action(AppliesTo::Bucket, "Edit", "kv edit {bucket} --history=?{=} --ttl=?{=} --replicas=?{=}"),
     MIRROR_OF_BUCKET,
     action(AppliesTo::Bucket, "Move to region…{peers}", MOVE),
     action(AppliesTo::Bucket, "Compact", "kv compact {bucket} --force"),

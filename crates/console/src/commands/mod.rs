@@ -83,6 +83,8 @@ pub struct Flag {
     pub help: &'static str,
     /// Its label in forms; empty if that is made from its name.
     pub(crate) label: &'static str,
+    /// The JSON field of its setting; empty if it is no setting's flag.
+    pub(crate) field: &'static str,
 }
 
 /// The kind of value of an argument or a flag. It decides how a value is checked and completed.
@@ -330,7 +332,7 @@ impl ArgumentKind {
 
 impl Flag {
     pub(crate) const fn new(name: &'static str, kind: ArgumentKind, help: &'static str) -> Self {
-        Self { name, short: None, kind, default: "", many: false, help, label: "" }
+        Self { name, short: None, kind, default: "", many: false, help, label: "", field: "" }
     }
 
     const fn short(self, short: char) -> Self {

@@ -7,7 +7,7 @@ use super::{ArgumentKind, Flag};
 impl Flag {
     /// Returns the flag of a setting.
     pub(super) const fn of(setting: &Setting) -> Self {
-        Self::from_table(setting.flag)
+        Self { field: setting.field, ..Self::from_table(setting.flag) }
     }
 
     /// Returns the flag of a setting whose name the CLI abbreviates. Forms show the setting's label instead.

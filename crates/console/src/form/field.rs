@@ -80,9 +80,8 @@ impl Field {
         field.is_first = true;
         field.is_fixed = open_text.is_none();
         let text = open_text.unwrap_or(text);
-        let placeholder = text.strip_prefix('{').and_then(|name| name.strip_suffix('}'));
-        if let Some(name) = placeholder.filter(|name| name.starts_with('=')) {
-            field.value = to_console_syntax(flag.kind, fill(name)?);
+        if text == "{=}" {
+            field.value = to_console_syntax(flag.kind, fill(&format!("={}", flag.field))?);
             field.before = Some(field.value.clone());
             return Some(field);
         }

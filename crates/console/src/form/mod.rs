@@ -67,7 +67,8 @@ pub struct Form {
 
 impl Form {
     /// Creates a form from a line with placeholders. `fill` returns the value for the name of a placeholder.
-    /// `{=name}` stands for the current value of a setting; its flag is written only if the user changes it.
+    /// `{=}` stands for the current value of a flag's setting, which `fill` returns for `=` and the setting's
+    /// JSON field. That flag is written only if the user changes the value.
     ///
     /// Returns nothing if a placeholder has no value, or there is no such command.
     pub fn new(

@@ -2,6 +2,7 @@
 
 use windtunnel_engine::nats::NO_RESPONDERS;
 use windtunnel_engine::nats::api::ApiError;
+use windtunnel_settings::{bucket, consumer, parts, stream};
 
 use super::{Field, Form};
 
@@ -37,10 +38,20 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
             ],
             &["consumer"],
         ),
-        (&[ApiError::MIRROR_WITH_SUBJECTS, ApiError::STREAM_SUBJECT_OVERLAP], &["subjects"]),
+        (
+            &[ApiError::MIRROR_WITH_SUBJECTS, ApiError::STREAM_SUBJECT_OVERLAP],
+            &[stream::SUBJECTS.flag.name],
+        ),
         (
             &[ApiError::no_peers(ANY_TEXT)],
-            &["replicas", "tag", "tags", "cluster", "max-bytes", "max-bucket-size"],
+            &[
+                stream::REPLICAS.flag.name,
+                stream::TAG.name,
+                parts::TAGS.flag.name,
+                parts::CLUSTER.flag.name,
+                stream::MAX_BYTES.flag.name,
+                bucket::MAX_BYTES.flag.name,
+            ],
         ),
         (
             &[
@@ -50,7 +61,7 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
                 ApiError::REPLICAS_NEGATIVE,
                 ApiError::CONSUMER_REPLICAS_MUST_MATCH,
             ],
-            &["replicas"],
+            &[stream::REPLICAS.flag.name],
         ),
         (
             &[
@@ -59,7 +70,7 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
                 ApiError::MAX_BYTES_REQUIRED,
                 ApiError::MAX_STREAM_BYTES_EXCEEDED,
             ],
-            &["max-bytes", "max-bucket-size"],
+            &[stream::MAX_BYTES.flag.name, bucket::MAX_BYTES.flag.name],
         ),
         (
             &[
@@ -73,7 +84,7 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
                 ApiError::MIRROR_OVERLAPPING_FILTERS,
                 ApiError::mirror_transform(ANY_TEXT),
             ],
-            &["mirror"],
+            &[stream::MIRROR.flag.name],
         ),
         (
             &[
@@ -85,7 +96,7 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
                 ApiError::source_transform(ANY_TEXT),
                 ApiError::SOURCE_OVERLAPPING_FILTERS,
             ],
-            &["source"],
+            &[stream::SOURCES.flag.name],
         ),
         (
             &[
@@ -97,7 +108,7 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
                 ApiError::OVERLAPPING_FILTERS,
                 ApiError::EMPTY_FILTER,
             ],
-            &["filter"],
+            &[consumer::FILTER_SUBJECTS.flag.name],
         ),
         (
             &[
@@ -106,11 +117,14 @@ fn fields_of(err_code: u16) -> &'static [&'static str] {
                 ApiError::WORK_QUEUE_REQUIRES_ACK,
                 ApiError::ACK_POLICY_INVALID,
             ],
-            &["ack"],
+            &[consumer::ACK_POLICY.flag.name],
         ),
-        (&[ApiError::WORK_QUEUE_NOT_DELIVER_ALL], &["deliver"]),
-        (&[ApiError::MAX_DELIVER_BACKOFF], &["max-deliver"]),
-        (&[ApiError::consumer_max_pending_exceeded(ANY_TEXT)], &["max-pending"]),
+        (&[ApiError::WORK_QUEUE_NOT_DELIVER_ALL], &[consumer::DELIVER_POLICY.flag.name]),
+        (&[ApiError::MAX_DELIVER_BACKOFF], &[consumer::MAX_DELIVER.flag.name]),
+        (
+            &[ApiError::consumer_max_pending_exceeded(ANY_TEXT)],
+            &[consumer::MAX_ACK_PENDING.flag.name],
+        ),
         (
             &[ApiError::NO_MESSAGE_FOUND, ApiError::sequence_not_found(ANY_TEXT)],
             &["id", "sequence", "revision"],

@@ -92,7 +92,7 @@ fn only_changed_settings_are_written() {
             _ => return None,
         })
     };
-    let line = "stream edit {stream} --max-age=?{=max_age} --max-msgs=?{=max_msgs} --retention=?{=retention} --force";
+    let line = "stream edit {stream} --max-age=?{=} --max-msgs=?{=} --retention=?{=} --force";
     let mut form = form(line, fill);
     let values: Vec<&str> = form.fields.iter().take(4).map(|field| field.value.as_str()).collect();
     assert_eq!(values, ["ORDERS", "1h", "-1", "workq"]);
@@ -172,7 +172,7 @@ fn an_edit_form_has_only_the_settings_that_it_names() {
     let fill = |placeholder: &str| {
         Some(if placeholder == "=num_replicas" { "3" } else { "old" }.to_owned())
     };
-    let line = "stream edit {stream} --replicas=?{=num_replicas} --discard=?{=discard} --force";
+    let line = "stream edit {stream} --replicas=?{=} --discard=?{=} --force";
     let mut edit = form(line, fill);
     assert_eq!(edit.fields.len(), 4, "{edit:?}");
     // These settings can be changed, but not cleared.
