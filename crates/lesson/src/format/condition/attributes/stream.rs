@@ -8,6 +8,7 @@ use windtunnel_engine::nats::api::{
 };
 use windtunnel_engine::nats::subject;
 use windtunnel_engine::world::{SourcingView, StreamView};
+use windtunnel_settings::stream::{DISCARD, RETENTION, STORAGE};
 
 use super::super::lookup::{self, Lookup};
 use super::super::selector::{MessagePosition, Selector};
@@ -76,10 +77,8 @@ pub(super) const STREAM: &[Attribute] = &[
     .with_argument("ORIGIN"),
     text("transform", |it| unless_empty(&named_origin(it)?.subject_transforms.first()?.dest))
         .with_argument("ORIGIN"),
-    one_of("retention", &["limits", "interest", "workqueue"], |it| {
-        Some(config(it)?.retention.to_string())
-    }),
-    one_of("discard", &["old", "new"], |it| {
+    one_of("retention", RETENTION.value_type.words(), |it| Some(config(it)?.retention.to_string())),
+    one_of("discard", DISCARD.value_type.words(), |it| {
         Some(if config(it)?.discard == api::Discard::New { "new" } else { "old" }.to_owned())
     }),
     number("num-replicas", |it| Some(config(it)?.num_replicas.max(1) as u64)),
@@ -89,7 +88,7 @@ pub(super) const STREAM: &[Attribute] = &[
     span("max-age", |it| limit(config(it)?.max_age).map(Span)),
     span("duplicate-window", |it| limit(config(it)?.duplicate_window).map(Span)),
     span("marker-ttl", |it| limit(config(it)?.subject_delete_marker_ttl).map(Span)),
-    one_of("storage", &["file", "memory"], |it| {
+    one_of("storage", STORAGE.value_type.words(), |it| {
         Some(if config(it)?.storage == api::Storage::Memory { "memory" } else { "file" }.to_owned())
     }),
 ];
