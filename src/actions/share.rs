@@ -78,11 +78,17 @@ fn Ways() -> impl IntoView {
 fn LinkTab(may_share_run: bool) -> impl IntoView {
     let player = expect_context::<PlayerHandle>();
     let loader = expect_context::<Loader>();
-    let moment = player.run_to_moment();
-    // The link to a moment cannot hold a third-party lesson as well.
     let lesson = untrack(|| loader.shown_third_party());
+    let lesson = lesson.map(|lesson| format!("{}{}", site_url(), link::encode(&lesson.text, 0)));
+    let in_lesson = lesson.as_ref().zip(player.run_beside_text());
+    let has_text = in_lesson.is_some();
+    let (before_run, moment) = match in_lesson {
+        Some((address, run)) => (format!("{address}&s="), run),
+        None => (address(""), player.run_to_moment()),
+    };
     let whole_run = if lesson.is_none() { player.link_from_start() } else { None };
     let label = match (&lesson, &whole_run) {
+        (Some(_), _) if has_text => Some("The lesson from its beginning, instead of this moment"),
         (Some(_), _) => {
             Some("The lesson from its beginning, instead of this moment without its text")
         }
@@ -95,12 +101,12 @@ fn LinkTab(may_share_run: bool) -> impl IntoView {
     let choice = label.map(|label| checkbox(is_from_beginning, label));
     let shown_link = Memo::new(move |_| match (is_from_beginning.get(), &lesson, &whole_run) {
         (true, Some(lesson), _) => ShareLink {
-            address: Some(format!("{}{}", site_url(), link::encode(&lesson.text, 0))),
+            address: Some(lesson.clone()),
             description: format!("{TO_BEGINNING} {NO_SERVER}"),
         },
         _ if !may_share_run => ShareLink { address: None, description: NOT_AGREED.to_owned() },
-        (true, _, Some(run)) => ShareLink::new(run, "?present=1", TO_BEGINNING),
-        _ => ShareLink::new(&moment, "", TO_MOMENT),
+        (true, _, Some(run)) => ShareLink::new(run, &address("?present=1"), TO_BEGINNING),
+        _ => ShareLink::new(&moment, &before_run, TO_MOMENT),
     });
     let text = Signal::derive(move || shown_link.get().address.unwrap_or_default());
     view! {
@@ -123,13 +129,13 @@ struct ShareLink {
 
 impl ShareLink {
     /// Creates the link of a run. `if_complete` describes it, unless it has only the code of its programs.
-    fn new(run: &SavedRun, options: &str, if_complete: &str) -> Self {
+    fn new(run: &SavedRun, before_run: &str, if_complete: &str) -> Self {
         let SharedRun { run, omissions } = SharedRun::new(run.clone());
         let contents = if run.has_only_code { ONLY_CODE } else { if_complete };
         let (address, description) = match run.shareable() {
             Ok(text) => {
                 let description = format!("{contents} {NO_SERVER} {NO_CONSOLE} {omissions}");
-                (Some(address(options, &text)), description.trim_end().to_owned())
+                (Some(format!("{before_run}{text}")), description.trim_end().to_owned())
             }
             Err(why) => (None, why),
         };
@@ -137,9 +143,9 @@ impl ShareLink {
     }
 }
 
-/// Returns the address of this page with these options and a session in its fragment.
-fn address(options: &str, link: &str) -> String {
-    format!("{}{options}#s={link}", base_url())
+/// Returns the address of this page with these options, up to the place for the text of a run.
+fn address(options: &str) -> String {
+    format!("{}{options}#s=", base_url())
 }
 
 /// Returns the address of the current moment. If that is too large, the page that it opens says so. Returns
@@ -148,5 +154,5 @@ pub(crate) fn moment_address(player: PlayerHandle) -> Option<String> {
     if !player.own_files().is_empty() {
         return None;
     }
-    Some(address("", &SharedRun::new(player.run_to_moment()).run.encode()))
+    Some(address("") + &SharedRun::new(player.run_to_moment()).run.encode())
 }

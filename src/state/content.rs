@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
+use windtunnel_authoring::lesson_editor::Drafts;
 use windtunnel_engine::world::{ClientSpec, Role, Topology};
-use windtunnel_lesson::saved_run;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::third_party::{Audience, Finding};
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::host::{HostContent, PreparedContent};
-use windtunnel_player::lesson_editor::Drafts;
 use windtunnel_player::saved::{SavedWork, StoredEntry};
 use windtunnel_player::{LessonStart, SessionSource};
 
@@ -82,8 +81,8 @@ impl OpenTarget {
     /// Returns what an address names. The error is a sentence.
     pub(super) async fn from_address(options: &UrlOptions) -> Result<Self, String> {
         let content = if let Some(fragment) = &options.markdown {
-            let (text, step) = saved_run::link::decode(fragment)?;
-            PreparedContent::Markdown(text, step)
+            let run = options.state.as_ref().map(|text| format!("&s={text}")).unwrap_or_default();
+            HostContent::Link(format!("{fragment}{run}")).prepare()?
         } else if let Some(text) = &options.state {
             HostContent::Link(text.clone()).prepare()?
         } else if let Some(id) = &options.resume {
@@ -111,25 +110,32 @@ impl OpenTarget {
         match &self.content {
             PreparedContent::File(file) => Some(file),
             PreparedContent::Link(link, _) => Some(&link.place.as_ref()?.file),
-            PreparedContent::Markdown(..) | PreparedContent::World(_) => None,
+            PreparedContent::Markdown(..)
+            | PreparedContent::LessonLink { .. }
+            | PreparedContent::World(_) => None,
         }
     }
 
     /// Returns its share link, if it is one.
     pub(super) fn link(&self) -> Option<&SavedRun> {
-        if let PreparedContent::Link(link, _) = &self.content { Some(link) } else { None }
+        match &self.content {
+            PreparedContent::Link(run, _) | PreparedContent::LessonLink { run, .. } => Some(run),
+            PreparedContent::File(_)
+            | PreparedContent::Markdown(..)
+            | PreparedContent::World(_) => None,
+        }
     }
 
     /// Fetches our lesson, or checks a third party's. The error is a sentence.
     pub(super) async fn fetch(&self, reviewer: Reviewer) -> Result<Fetched, String> {
-        if let PreparedContent::Markdown(text, _) = &self.content {
+        if let Some(text) = self.content.markdown() {
             let verdict = reviewer.review(text, Audience::Learner).await;
             let verdict =
                 verdict.map_err(|_| "You stopped the check, so the file was not opened.")?;
             let errors = verdict.errors().cloned().collect();
             let is_draft = stored_drafts().contains(text);
             let supplier = if is_draft { Supplier::Editor } else { self.supplier };
-            let third_party = ThirdParty { text: text.clone(), errors, supplier };
+            let third_party = ThirdParty { text: text.to_owned(), errors, supplier };
             return Ok(Fetched { lesson: Some(verdict.lesson?), third_party: Some(third_party) });
         }
         let Some(file) = self.file() else { return Ok(Fetched::default()) };
@@ -139,9 +145,10 @@ impl OpenTarget {
     /// Returns the source that opens it without saved work. Our lessons open at the step with this index.
     pub(super) fn source(&self, lesson: Option<Arc<Lesson>>, step: usize) -> SessionSource {
         match (self.content.clone(), lesson) {
-            (PreparedContent::Link(link, _), Some(lesson)) => {
-                SessionSource::Lesson(lesson, LessonStart::Link(*link))
-            }
+            (
+                PreparedContent::Link(run, _) | PreparedContent::LessonLink { run, .. },
+                Some(lesson),
+            ) => SessionSource::Lesson(lesson, LessonStart::Link(*run)),
             (PreparedContent::Markdown(_, step), Some(lesson)) => {
                 let last = lesson.steps.len().saturating_sub(1);
                 SessionSource::Lesson(lesson, LessonStart::Step(step.min(last)))
@@ -159,7 +166,7 @@ impl OpenTarget {
             PreparedContent::File(_) => "lesson",
             PreparedContent::Markdown(..) => "file",
             PreparedContent::World(_) => "simulation",
-            PreparedContent::Link(..) => "link",
+            PreparedContent::Link(..) | PreparedContent::LessonLink { .. } => "link",
         }
     }
 }

@@ -179,6 +179,31 @@ test("a lesson in the HTML keeps its step and its tick through a rewording, and 
   await expect(tick).toBeVisible();
 });
 
+test("the link of an author's finished lesson shows its answer and score in another browser", async ({
+  page,
+  browser,
+}) => {
+  await visit(page, `./${fragment(TEMPLATE)}`);
+  await started(page);
+  await learn(page, { choice: 1 });
+  await expect(page.getByTestId("score")).toContainText("Your score: 0 of 1 question right");
+  const answered = await page.getByTestId("beat").innerText();
+  await button(page, "Share").click();
+  const link = await page.getByTestId("share-link").inputValue();
+
+  const elsewhere = await browser.newPage();
+  await elsewhere.goto(link);
+  for (const _ of ["opened", "reloaded"]) {
+    await started(elsewhere);
+    await expect(elsewhere.getByTestId("score")).toContainText("The score in this link: 0 of 1 question right");
+    expect(await elsewhere.getByTestId("beat").innerText()).toBe(
+      answered.replace("Your score", "The score in this link"),
+    );
+    await elsewhere.reload();
+  }
+  await elsewhere.close();
+});
+
 test("a figure gets no tick while it has a likely mistake or an error", async ({ page }) => {
   await visit(page, "?write");
   await page.getByLabel("Start from").selectOption({ label: "A new figure" });

@@ -181,6 +181,14 @@ impl PlayerHandle {
             .map_or_else(link_to_this_run, |link| link.without_program_run_if_over(Limits::LINK))
     }
 
+    /// Returns the run up to the current moment of a third-party lesson, for a link that has its text too.
+    pub(crate) fn run_beside_text(self) -> Option<SavedRun> {
+        if self.pair_link().is_some() {
+            return None;
+        }
+        self.state.with_value(|state| state.player.playback().link_beside_text())
+    }
+
     /// Returns a link to the beginning of this branch, with everything that follows; none in a lesson, which
     /// has an address of its own.
     pub(crate) fn link_from_start(self) -> Option<SavedRun> {

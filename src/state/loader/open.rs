@@ -10,7 +10,6 @@ use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, playground};
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::host::PreparedContent;
 use windtunnel_player::saved::{LessonProgress, SavedWork, WorkLabel};
 use windtunnel_player::{Opened, PlayerCommand, SessionSource};
 use windtunnel_query::Entity;
@@ -38,7 +37,7 @@ impl Loader {
         self.openings.set_value(number);
         let file_before = self.file.get_value();
         self.file.set_value(target.file().map(str::to_owned));
-        if matches!(target.content, PreparedContent::Markdown(..)) {
+        if target.content.markdown().is_some() {
             self.loading.set(true);
             self.failure.set(None);
         }

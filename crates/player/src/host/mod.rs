@@ -151,6 +151,25 @@ pub enum PreparedContent {
     World(Box<Topology>),
     /// A shared moment, which may also lead into a lesson or to a what-if, and the text of its link.
     Link(Box<SavedRun>, String),
+    /// A shared moment in a third-party lesson, which has yet to be checked.
+    LessonLink {
+        /// The text of the lesson.
+        markdown: String,
+        /// The run up to the moment.
+        run: Box<SavedRun>,
+        /// The text of that run in the link.
+        text: String,
+    },
+}
+
+impl PreparedContent {
+    /// Returns the text of its third-party lesson, if it has one.
+    pub fn markdown(&self) -> Option<&str> {
+        match self {
+            Self::Markdown(markdown, _) | Self::LessonLink { markdown, .. } => Some(markdown),
+            Self::File(_) | Self::World(_) | Self::Link(..) => None,
+        }
+    }
 }
 
 impl Request {
@@ -181,15 +200,22 @@ impl HostContent {
             Self::Playground(name) => file(playground::FOLDER, &name),
             Self::Markdown(text) => Ok(PreparedContent::Markdown(text, 0)),
             Self::Link(address) => {
-                if let Some(fragment) = shared_link::lesson_in(&address) {
-                    let (text, step) = saved_run::link::decode(&fragment)?;
-                    return Ok(PreparedContent::Markdown(text, step));
-                }
-                let text = shared_link::run_in(&address)
-                    .unwrap_or_else(|| shared_link::run_text(&address));
-                let link = SavedRun::decode(&text)
-                    .map_err(|why| format!("The link cannot be opened: {why}."))?;
-                Ok(PreparedContent::Link(Box::new(link), text))
+                let decode = |text: &str| {
+                    let run = SavedRun::decode(text).map(Box::new);
+                    run.map_err(|why| format!("The link cannot be opened: {why}."))
+                };
+                let run_text = shared_link::run_in(&address);
+                let Some(fragment) = shared_link::lesson_in(&address) else {
+                    let text = run_text.unwrap_or_else(|| shared_link::run_text(&address));
+                    return Ok(PreparedContent::Link(decode(&text)?, text));
+                };
+                let (markdown, step) = saved_run::link::decode(&fragment)?;
+                Ok(match run_text {
+                    Some(text) => {
+                        PreparedContent::LessonLink { markdown, run: decode(&text)?, text }
+                    }
+                    None => PreparedContent::Markdown(markdown, step),
+                })
             }
         }
     }

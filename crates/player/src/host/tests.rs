@@ -400,6 +400,9 @@ fn each_kind_of_content_opens_or_says_why_not() {
     }
     let own = format!("./{}", saved_run::link::encode("d", 2));
     assert!(matches!(open("link", &own), Ok(PreparedContent::Markdown(text, 2)) if text == "d"));
+    let moment = open("link", &format!("{own}&s={link}"));
+    assert!(matches!(moment, Ok(PreparedContent::LessonLink { markdown, .. }) if markdown == "d"));
+    assert!(open("link", &format!("{own}&s=6.AAAA")).unwrap_err().contains("damaged"));
     assert!(open("link", "6.AAAA").unwrap_err().contains("damaged"));
     assert!(open("link", "5.AAAA").unwrap_err().contains("format is unknown"));
     // host.js names the right fields, before such a message gets here.

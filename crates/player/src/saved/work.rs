@@ -108,8 +108,9 @@ impl WorkLabel {
                 Self { key, former_keys: vec![old_key], ..label }
             }
             // Another version would encode the same run as another text.
-            PreparedContent::Link(_, text) => {
-                Self { key: digest(0, text), is_from_link: true, ..label }
+            PreparedContent::Link(_, text) | PreparedContent::LessonLink { text, .. } => {
+                let markdown = content.markdown().map(str::to_owned);
+                Self { key: digest(0, text), is_from_link: true, markdown, ..label }
             }
             PreparedContent::Markdown(text, _) => {
                 let outlines = lesson.into_iter().flat_map(|it| [it.outline, it.format_6_outline]);
@@ -237,7 +238,8 @@ impl SavedWork {
         match content {
             PreparedContent::File(file) => page::for_lesson(file),
             PreparedContent::Link(..) | PreparedContent::World(_) => page::EMBED.to_owned(),
-            PreparedContent::Markdown(text, _) => {
+            PreparedContent::Markdown(text, _)
+            | PreparedContent::LessonLink { markdown: text, .. } => {
                 format!("./{}", saved_run::link::encode(text, 0))
             }
         }

@@ -71,15 +71,28 @@ impl Playback {
 
     /// Returns the run of a link to the current moment.
     pub fn link(&self) -> SavedRun {
+        self.link_to_moment(self.playthrough().is_some_and(|play| !play.lesson().is_third_party))
+    }
+
+    /// Returns the run of a link to the current moment, for an address that also has the text of the
+    /// third-party lesson. Returns `None` outside such a lesson, and while a message is followed.
+    pub fn link_beside_text(&self) -> Option<SavedRun> {
+        if !self.playthrough()?.lesson().is_third_party {
+            return None;
+        }
+        Some(self.link_to_moment(true)).filter(|run| run.place.is_some())
+    }
+
+    /// Returns the run up to the current moment, with the place in the lesson if the recipient `has_lesson`.
+    fn link_to_moment(&self, has_lesson: bool) -> SavedRun {
         let timeline = &self.timeline;
         if let Some((key, Following::Active)) = timeline.highlighted_message(None) {
             let mut run = self.run_to(timeline.history().head()).at_place(self.linked_playground());
             run.followed = Some(key.for_link(RecordedMoment::now(self.world())));
             return run.without_program_run_if_over(Limits::LINK);
         }
-        let is_built_in = self.playthrough().is_some_and(|play| !play.lesson().is_third_party);
         let mut place =
-            if is_built_in { self.lesson.place(timeline) } else { self.linked_playground() };
+            if has_lesson { self.lesson.place(timeline) } else { self.linked_playground() };
         // Before the end, the recipient is to answer for themselves.
         if let (Some(place), Some(play)) = (&mut place, self.playthrough())
             && play.waiting() == Some(WaitReason::End)
