@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 use serde_json::Value;
+use windtunnel_settings::{consumer, stream};
 
 use crate::cause::surprise::{Adjustment, Surprise};
 use crate::find::stream::describe_value;
@@ -19,38 +20,38 @@ struct Rule {
 
 const RULES: [Rule; 7] = [
     Rule {
-        fields: &["ack_wait"],
-        if_set: "backoff",
+        fields: &[consumer::ACK_WAIT.field],
+        if_set: consumer::BACKOFF.field,
         text: "the first `backoff` interval overrides it",
     },
     Rule {
-        fields: &["idle_heartbeat"],
-        if_set: "flow_control",
+        fields: &[consumer::HEARTBEAT.field],
+        if_set: consumer::FLOW_CONTROL.field,
         text: "`ack_policy: flow_control` has a fixed heartbeat",
     },
     Rule {
-        fields: &["max_age", "allow_rollup_hdrs"],
-        if_set: "sealed",
+        fields: &[stream::MAX_AGE.field, stream::ALLOW_ROLLUP.field],
+        if_set: stream::SEALED.field,
         text: "a sealed stream removes nothing",
     },
     Rule {
-        fields: &["deny_purge"],
-        if_set: "subject_delete_marker_ttl",
+        fields: &[stream::DENY_PURGE.field],
+        if_set: stream::MARKER_TTL.field,
         text: "delete markers need rollups, which are purges",
     },
     Rule {
-        fields: &["deny_purge"],
-        if_set: "allow_msg_schedules",
+        fields: &[stream::DENY_PURGE.field],
+        if_set: stream::ALLOW_SCHEDULES.field,
         text: "schedules need rollups, which are purges",
     },
     Rule {
-        fields: &["mirror_direct"],
-        if_set: "mirror",
+        fields: &[stream::MIRROR_DIRECT.field],
+        if_set: stream::MIRROR.field,
         text: "it follows the origin's `allow_direct`",
     },
     Rule {
-        fields: &["duplicate_window"],
-        if_set: "mirror",
+        fields: &[stream::DUPLICATE_WINDOW.field],
+        if_set: stream::MIRROR.field,
         text: "a mirror in a cluster has none",
     },
 ];
@@ -70,7 +71,7 @@ pub(super) fn adjusted<T: Serialize>(requested: &T, applied: &T) -> Option<Surpr
     // A bucket's duplicate window is its client library's choice, not the user's.
     let is_bucket = requested["name"].as_str().is_some_and(|name| name.starts_with("KV_"));
     for (field, value) in requested.as_object()? {
-        if is_bucket && field == "duplicate_window" {
+        if is_bucket && field == stream::DUPLICATE_WINDOW.field {
             continue;
         }
         if is_chosen(value) && applied.get(field) != Some(value) {

@@ -9,21 +9,11 @@ use windtunnel_engine::nats::api::StreamConfig;
 use windtunnel_engine::nats::subject::matches;
 use windtunnel_engine::world::results::StreamAddress;
 use windtunnel_engine::world::{ClusterId, JetStreamId, StreamView, World};
+use windtunnel_settings::is_duration;
 
 use crate::cause::stream::{Difference, StreamCause};
 use crate::explanation::{Found, exact_span};
 use crate::stream_ref::{StreamRef, is_misspelling};
-
-/// The fields of streams and consumers whose values are nanoseconds.
-const DURATION_FIELDS: [&str; 7] = [
-    "max_age",
-    "duplicate_window",
-    "subject_delete_marker_ttl",
-    "ack_wait",
-    "idle_heartbeat",
-    "max_expires",
-    "inactive_threshold",
-];
 
 /// Returns the cause for a request from `cluster` for a domain that no region has.
 pub(crate) fn unknown_domain(world: &World, cluster: ClusterId, domain: &str) -> StreamCause {
@@ -116,7 +106,7 @@ pub(crate) fn differences(
 /// Returns the value of a field as JSON, or with its unit if it is a duration.
 pub(crate) fn describe_value(field: &str, value: Option<&Value>) -> String {
     match (value, value.and_then(Value::as_u64)) {
-        (_, Some(nanos @ 1..)) if DURATION_FIELDS.contains(&field) => exact_span(Span(nanos)),
+        (_, Some(nanos @ 1..)) if is_duration(field) => exact_span(Span(nanos)),
         (Some(value), _) => value.to_string(),
         (None, _) => "unset".to_owned(),
     }

@@ -11,6 +11,7 @@ use windtunnel_model::{Action, Badge, Fact, InspectorActionKind, Row, Section, S
 use windtunnel_query::Entity;
 use windtunnel_query::format::brief;
 use windtunnel_query::names::Names;
+use windtunnel_settings::is_duration;
 use windtunnel_text::short;
 
 /// The highest number of rows in a table.
@@ -166,25 +167,11 @@ pub(super) fn role(raft: &GroupRaft, state: Option<ProcState>) -> &'static str {
     }
 }
 
-/// The settings that are times, in nanoseconds.
-const DURATION_SETTINGS: &[&str] = &[
-    "ack_wait",
-    "backoff",
-    "duplicate_window",
-    "idle_heartbeat",
-    "inactive_threshold",
-    "max_age",
-    "max_expires",
-    "priority_timeout",
-    "subject_delete_marker_ttl",
-];
-
 /// Returns a configuration as a list of settings, with times in a readable form.
 pub(super) fn settings(config: &Value) -> Section {
     let list = config.as_object().into_iter().flatten();
     let shown = |(name, value): (&String, &Value)| {
-        let is_time = DURATION_SETTINGS.contains(&name.as_str());
-        fact(name, if is_time { times(value) } else { one_line(value) })
+        fact(name, if is_duration(name) { times(value) } else { one_line(value) })
     };
     facts("", list.map(shown).collect())
 }
