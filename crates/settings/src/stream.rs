@@ -208,6 +208,13 @@ settings! {
         .parts(&[parts::LIMIT_INACTIVE, parts::LIMIT_PENDING]).cli_edit(CliEdit::Never).go("ConsumerLimits")
         .without_sample();
 
+    /// With async, a real server acknowledges a message before it is written, which is faster, but a crash
+    /// can lose it. This needs file storage and one replica, and the simulation does not show the loss.
+    PERSIST_MODE = Setting::new("persist_mode", Choice(&["default", "async"]), "Persist mode")
+        .default(Word("default")).editable(Editable::Never)
+        .flag("persist-mode", "When a message counts as stored").cli_edit(CliEdit::Never).go("PersistMode")
+        .without_sample();
+
     /// A sealed stream takes no more messages, and none can be deleted or purged. Only an existing stream can
     /// be sealed.
     SEALED = Setting::new("sealed", Switch, "Sealed").editable(Editable::TurnOnOnly).go("Sealed")

@@ -191,7 +191,7 @@ fn the_engine_accepts_the_ends_of_a_range_and_nothing_beyond() {
 #[test]
 fn every_field_of_the_engine_has_a_row() {
     // Names identify a stream or consumer, and only a server sets `direct` and `sourcing`.
-    const NO_SETTINGS: &[&str] = &["name", "durable_name", "direct", "sourcing", "persist_mode"];
+    const NO_SETTINGS: &[&str] = &["name", "durable_name", "direct", "sourcing"];
     // Unlike JSON, the debug format has the fields with zero values too.
     let of_stream = format!("{:#?}", StreamConfig::default());
     let of_consumer = format!("{:#?}", ConsumerConfig::default());

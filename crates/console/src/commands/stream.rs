@@ -69,11 +69,7 @@ const CONFIG: &[Flag] = &[
 const CREATE_ONLY: &[Flag] = &[
     Flag::of(&stream::STORAGE),
     Flag::of(&stream::FIRST_SEQUENCE),
-    Flag::new(
-        "persist-mode",
-        ArgumentKind::OneOf(&["default", "async"]),
-        "When a message counts as stored",
-    ),
+    Flag::of(&stream::PERSIST_MODE),
     Flag::of(&parts::LIMIT_INACTIVE),
     Flag::of(&parts::LIMIT_PENDING),
 ];

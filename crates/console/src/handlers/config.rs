@@ -4,7 +4,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::{
-    External, PersistMode, Placement, Republish, StreamConfig, StreamSource, SubjectTransform,
+    External, Placement, Republish, StreamConfig, StreamSource, SubjectTransform,
 };
 use windtunnel_engine::nats::go_json;
 use windtunnel_settings::{Setting, ValueType, parts, stream};
@@ -55,11 +55,6 @@ pub(super) fn apply(config: &mut StreamConfig, invocation: &Invocation) -> Resul
         }
     }
     *config = serde_json::from_value(json).map_err(|why| why.to_string())?;
-    match invocation.text("persist-mode") {
-        Some("async") => config.persist_mode = PersistMode::Async,
-        Some(_) => config.persist_mode = PersistMode::Default,
-        None => {}
-    }
     apply_placement(config, invocation);
     apply_origins(config, invocation)?;
     apply_rewrites(config, invocation)
