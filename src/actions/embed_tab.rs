@@ -1,10 +1,10 @@
 //! The tab *Embed* of the share dialog: what to show in another page and how, a preview, and the HTML.
 
 use leptos::prelude::*;
+use windtunnel_authoring::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::playground;
 use windtunnel_player::drawer::DrawerTab;
-use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
 use windtunnel_player::saved::SharedRun;
 
 use crate::browser::url_options::site_url;

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_authoring::talk_draft::{TalkDraft, talk_job};
 use windtunnel_lesson::saved_run::link;
-use windtunnel_player::talk_draft::{TalkDraft, talk_job};
 
 use crate::browser::url_options::site_url;
 use crate::state::handle::PlayerHandle;

@@ -6,7 +6,7 @@ use leptos::ev;
 use leptos::html::Iframe;
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
-use windtunnel_player::embed::Embed;
+use windtunnel_authoring::embed::Embed;
 
 /// The label of the checkbox that embeds a playground as a figure.
 pub(crate) const AS_FIGURE: &str = "Figure: only the picture and main controls";

@@ -1,5 +1,5 @@
 // Turn into a talk: from a run, through the dialog and the editor, to the last slide of the presentation. The
-// commands for each kind of action are tested natively, in crates/player/src/talk_draft.
+// commands for each kind of action are tested natively, in crates/authoring/src/talk_draft.
 
 import { accessibilityFindings } from "./support/accessibility.mjs";
 import { expect, test } from "./support/fixtures.mjs";

@@ -11,6 +11,7 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 
 /// The folders outside the engine whose modules are checked.
 const OTHER_LAYERS: &[&str] = &[
+    "crates/authoring/src/",
     "crates/comparison/src/",
     "crates/console/src/",
     "crates/lesson/src/",

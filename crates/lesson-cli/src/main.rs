@@ -13,13 +13,13 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Parser;
+use windtunnel_authoring::{MAX_READER_WAIT_MS, TrialOutcome, pacing, trial_run, unseen_captions};
 use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::{
     Autoplay, Diagnostic, Lesson, Playthrough, advice, check, design_check, prose, what_if_check,
     wrong_answers,
 };
-use windtunnel_player::{MAX_READER_WAIT_MS, TrialOutcome, pacing, trial_run, unseen_captions};
 
 /// Works with Windtunnel's lessons without the page.
 #[derive(Parser)]

@@ -55,6 +55,6 @@ impl RandomUse {
 }
 
 /// Returns a random one of the items; `None` if there are none.
-pub(crate) fn pick<'a, T>(rng: &mut Rng, items: &'a [T]) -> Option<&'a T> {
+fn pick<'a, T>(rng: &mut Rng, items: &'a [T]) -> Option<&'a T> {
     items.get(rng.below(items.len().max(1) as u64) as usize)
 }

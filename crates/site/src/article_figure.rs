@@ -5,15 +5,16 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use maud::{Html, html};
+use windtunnel_authoring::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
+use windtunnel_authoring::lesson_editor;
+use windtunnel_authoring::own_figure::OwnFigure;
 use windtunnel_console::Session;
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::world::World;
 use windtunnel_lesson::playground::FIGURE_FOLDER;
 use windtunnel_lesson::saved_run::link;
 use windtunnel_lesson::{Lesson, page, parse_snippet};
-use windtunnel_player::embed::{Embed, EmbedContent, USUAL_FIGURE_HEIGHT};
-use windtunnel_player::own_figure::OwnFigure;
-use windtunnel_player::{Player, lesson_editor};
+use windtunnel_player::Player;
 use windtunnel_samples::{self as samples, Code, Language};
 
 use crate::catalog::Catalog;

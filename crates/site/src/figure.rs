@@ -1,7 +1,8 @@
 //! A figure before the engine has loaded. It arranges the same parts as the live one in `src/pages/figure`.
 
 use maud::{Html, html};
-use windtunnel_player::{FIGURE_WIDTHS, Player, figure_image};
+use windtunnel_authoring::figure_image;
+use windtunnel_player::{FIGURE_WIDTHS, Player};
 use windtunnel_shapes::html::{
     back_button, caption, forward_button, open_link, play_button, reset_button, skip_button,
 };

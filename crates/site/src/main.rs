@@ -28,8 +28,9 @@ use std::{fs, panic, thread};
 
 use anyhow::Result;
 use clap::Parser;
+use windtunnel_authoring::figure_image;
 use windtunnel_lesson::{course, page};
-use windtunnel_player::{Player, figure_image};
+use windtunnel_player::Player;
 use windtunnel_shapes::svg::{self, ColorScheme, Painter};
 
 use catalog::{Catalog, read};

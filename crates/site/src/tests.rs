@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use windtunnel_authoring::lesson_editor;
 use windtunnel_lesson::Lesson;
-use windtunnel_player::lesson_editor;
 
 use super::article::{Article, Section};
 use super::picture::{MEDIUM, NARROW, SMALL};

@@ -6,10 +6,10 @@ use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use leptos_use_event_listener::use_event_listener;
+use windtunnel_authoring::lesson_editor::{self, Draft, DraftId, TabDrafts};
 use windtunnel_lesson::check_size;
 use windtunnel_lesson::playground;
 use windtunnel_lesson::saved_run::link;
-use windtunnel_player::lesson_editor::{self, Draft, DraftId, TabDrafts};
 
 use super::start_from::start_from;
 use crate::browser::dom::confirm;

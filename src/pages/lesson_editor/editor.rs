@@ -2,8 +2,8 @@
 
 use leptos::html::Textarea;
 use leptos::prelude::*;
+use windtunnel_authoring::lesson_editor::{self, TrialState};
 use windtunnel_lesson::third_party::{Finding, ReviewVerdict, Severity};
-use windtunnel_player::lesson_editor::{self, TrialState};
 
 use super::drafts::DraftStore;
 use super::test_check::TestCheck;

@@ -2,7 +2,7 @@
 
 use leptos::html::custom;
 use leptos::prelude::*;
-use windtunnel_player::lesson_editor::guide::{self, GuideNode};
+use windtunnel_authoring::lesson_editor::guide::{self, GuideNode};
 
 use crate::widgets::translation::replaced;
 

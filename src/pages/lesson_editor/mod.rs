@@ -20,10 +20,10 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::html::Textarea;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_authoring::embed::USUAL_FIGURE_HEIGHT;
+use windtunnel_authoring::lesson_editor::{self, TrialState};
 use windtunnel_lesson::third_party::{Audience, ReviewVerdict};
 use windtunnel_lesson::{Lesson, playground};
-use windtunnel_player::embed::USUAL_FIGURE_HEIGHT;
-use windtunnel_player::lesson_editor::{self, TrialState};
 use windtunnel_shapes::html;
 
 use super::header::ThemeButton;

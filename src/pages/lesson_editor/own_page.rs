@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_authoring::embed::{self, Embed, EmbedContent};
+use windtunnel_authoring::own_figure::OwnFigure;
+use windtunnel_authoring::{figure_image, lesson_editor};
 use windtunnel_lesson::third_party::ReviewVerdict;
 use windtunnel_lesson::{page, playground};
-use windtunnel_player::embed::{self, Embed, EmbedContent};
-use windtunnel_player::own_figure::OwnFigure;
-use windtunnel_player::{LessonStart, SessionSource, figure_image, lesson_editor};
+use windtunnel_player::{LessonStart, SessionSource};
 use windtunnel_scorm::{FileContent, SITE_FOLDER};
 use windtunnel_shapes::svg::ColorScheme;
 

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_authoring::lesson_editor::{self, Draft};
 use windtunnel_lesson::third_party::{Audience, Review};
 use windtunnel_lesson::{identity, playground};
-use windtunnel_player::lesson_editor::{self, Draft};
 use windtunnel_scorm::{FILE_LIST, Package, ReplacedPackage, Reporting, Unit, plan};
 
 use super::drafts::DraftStore;

@@ -1,8 +1,8 @@
 //! The packages that this browser has made or opened, and the author's choices for the next one.
 
 use leptos::prelude::*;
+use windtunnel_authoring::lesson_editor::{self, Draft, DraftId};
 use windtunnel_lesson::identity;
-use windtunnel_player::lesson_editor::{self, Draft, DraftId};
 use windtunnel_player::saved::SaveError;
 use windtunnel_scorm::{Package, PackedLesson, Reporting};
 

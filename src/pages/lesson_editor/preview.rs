@@ -4,9 +4,9 @@
 use js_sys::JSON;
 use leptos::html::Iframe;
 use leptos::prelude::*;
+use windtunnel_authoring::embed::{open_message, theme_message};
 use windtunnel_lesson::page;
 use windtunnel_lesson::saved_run::link;
-use windtunnel_player::embed::{open_message, theme_message};
 
 use crate::browser::theme::Theme;
 use crate::browser::url_options::site_url;

@@ -1,10 +1,10 @@
 //! The ways to publish a lesson: in the author's own page, as a link, as a presentation, or as a package.
 
 use leptos::prelude::*;
+use windtunnel_authoring::lesson_editor::TrialState;
 use windtunnel_lesson::saved_run::link;
 use windtunnel_lesson::third_party::{ReviewVerdict, Severity};
 use windtunnel_lesson::{page, playground};
-use windtunnel_player::lesson_editor::TrialState;
 
 use super::drafts::DraftStore;
 use super::own_page::{OwnPage, PageOptions};

@@ -3,9 +3,9 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_authoring::lesson_editor;
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::playground;
-use windtunnel_player::lesson_editor;
 
 use crate::browser::url_options::site_url;
 use crate::state::catalog;

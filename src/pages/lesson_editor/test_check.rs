@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use windtunnel_authoring::lesson_editor::has_design_task;
+use windtunnel_authoring::search_captions;
 use windtunnel_engine::kernel::{Job, Meter};
 use windtunnel_lesson::check::CheckedLine;
 use windtunnel_lesson::third_party::ReviewVerdict;
 use windtunnel_lesson::{Lesson, design_check, solutions, what_if_check};
-use windtunnel_player::lesson_editor::has_design_task;
-use windtunnel_player::search_captions;
 
 use crate::state::slices::run_job;
 use crate::widgets::translation::{phrase, replaced};

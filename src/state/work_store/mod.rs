@@ -12,7 +12,7 @@ mod writer;
 use std::cmp::Reverse;
 
 use leptos::task::spawn_local;
-use windtunnel_player::lesson_editor::file_stem;
+use windtunnel_authoring::lesson_editor::file_stem;
 use windtunnel_player::saved::{PackedWork, SavedWork, StoredEntry};
 
 use crate::browser::download;

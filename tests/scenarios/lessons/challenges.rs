@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use windtunnel_authoring::pacing;
 use windtunnel_engine::kernel::block_on;
 use windtunnel_lesson::attempt::{self, Attempt};
 use windtunnel_lesson::controls::{ControlKind, ControlState, Values};
@@ -11,7 +12,7 @@ use windtunnel_lesson::design::Design;
 use windtunnel_lesson::{Lesson, Part, design, design_check, wrong_answers};
 use windtunnel_model::lesson::{DesignView, NextStep, TestState};
 use windtunnel_player::host::{HostReport, Reporter, Solved};
-use windtunnel_player::{LessonCommand, PlayerCommand, pacing};
+use windtunnel_player::{LessonCommand, PlayerCommand};
 use windtunnel_testing::read_text;
 
 use super::learner::Learner;

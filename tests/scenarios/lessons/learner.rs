@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
+use windtunnel_authoring::MAX_READER_WAIT_MS;
 use windtunnel_lesson::limits::Limits;
 use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_lesson::{Lesson, Part};
 use windtunnel_model::lesson::{LessonItem, LessonView, NextStep, PredictionVerdict};
-use windtunnel_player::{
-    LessonCommand, LessonStart, MAX_READER_WAIT_MS, Player, PlayerCommand, SessionSource,
-};
+use windtunnel_player::{LessonCommand, LessonStart, Player, PlayerCommand, SessionSource};
 
 /// The time between two pictures, in milliseconds.
 const TICK_MS: f64 = 50.0;

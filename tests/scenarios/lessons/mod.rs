@@ -17,13 +17,13 @@ mod what_if;
 use std::fs;
 use std::sync::Arc;
 
+use windtunnel_authoring::{MAX_READER_WAIT_MS, pacing};
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::check::{self, CheckedLesson};
 use windtunnel_lesson::condition::{Condition, SelectorKind};
 use windtunnel_lesson::course;
 use windtunnel_lesson::index::LessonSummary;
 use windtunnel_lesson::{Lesson, Part};
-use windtunnel_player::{MAX_READER_WAIT_MS, pacing};
 use windtunnel_samples::{self as samples, Language};
 use windtunnel_testing::{in_repository, read_content, read_text, seeds, sweep_size};
 

@@ -6,12 +6,13 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::{env, fs};
 
+use windtunnel_authoring::unseen_captions;
 use windtunnel_engine::kernel::Rng;
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::controls::Control;
 use windtunnel_lesson::third_party::{Audience, Review};
 use windtunnel_model::controls::ControlsView;
-use windtunnel_player::{RandomUse, unseen_captions};
+use windtunnel_player::RandomUse;
 use windtunnel_testing::{in_repository, read_content, seeds, sweep_size};
 
 use super::instruction::{controls_of, follow, undo_settings};

@@ -43,7 +43,7 @@ impl Playback {
     }
 
     /// Returns all of the current branch as a run.
-    pub(crate) fn run(&self) -> RecordedRun {
+    pub fn run(&self) -> RecordedRun {
         let history = self.timeline.history();
         RecordedRun {
             topology: history.start().topology().clone(),
@@ -123,7 +123,7 @@ impl Playback {
     }
 
     /// Returns the entries of the lesson's console and of the user's, on the current branch.
-    pub(crate) fn console_entries(&self) -> impl Iterator<Item = &ConsoleEntry> {
+    pub fn console_entries(&self) -> impl Iterator<Item = &ConsoleEntry> {
         let of_lesson = self.playthrough().into_iter().flat_map(|play| play.session().entries());
         of_lesson.chain(self.timeline.console().entries()).map(AsRef::as_ref)
     }

@@ -1,9 +1,8 @@
 //! A figure as an image file, which the element `<wind-tunnel>` shows on paper and until the figure starts.
 
 use windtunnel_model::{LayoutHints, ViewModel};
+use windtunnel_player::{Player, PlayerCommand};
 use windtunnel_shapes::svg::{self, ColorScheme, Painter};
-
-use crate::{Player, PlayerCommand};
 
 /// The width of the image in pixels: that of a usual column of text.
 const COLUMN_WIDTH: f64 = 640.0;

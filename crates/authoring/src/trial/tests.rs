@@ -3,9 +3,8 @@
 use std::fs;
 
 use windtunnel_engine::kernel::{Job, block_on};
-use windtunnel_testing::{in_repository, read_content};
-
 use windtunnel_lesson::third_party::{Audience, Review};
+use windtunnel_testing::{in_repository, read_content};
 
 use super::*;
 

@@ -19,10 +19,10 @@ use windtunnel_engine::world::{Topology, TopologyError, World};
 use windtunnel_lesson::model::ActionKind;
 use windtunnel_lesson::third_party::{Audience, Finding, Review};
 use windtunnel_lesson::{Autoplay, Lesson, Playthrough};
+use windtunnel_player::Player;
 use windtunnel_text::count;
 use windtunnel_what_if::RecordedRun;
 
-use crate::player::Player;
 use commands::{Action, TypedLine, typed_lines};
 use recording::Recording;
 use writer::{Outline, TIMINGS, TalkFile};

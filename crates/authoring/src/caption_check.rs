@@ -7,10 +7,9 @@ use std::sync::Arc;
 
 use windtunnel_engine::kernel::{Meter, Rng, Work, block_on};
 use windtunnel_lesson::{Diagnostic, Lesson};
-
-use crate::player::command::PlayerCommand;
-use crate::player::{CaptionKind, LessonStart, OpenError, Opening, Player, SessionSource};
-use crate::random_use::{RandomUse, pick};
+use windtunnel_player::{
+    CaptionKind, LessonStart, OpenError, Opening, Player, PlayerCommand, RandomUse, SessionSource,
+};
 
 /// The number of visits, each of which begins with the starting world.
 const VISITS: u64 = 10;
@@ -95,7 +94,7 @@ fn press(player: &mut Player, rng: &mut Rng) {
 
 /// Lets some time pass, and removes the lines of the captions that appear from `unseen`.
 async fn watch(player: &mut Player, rng: &mut Rng, unseen: &mut BTreeSet<u32>, meter: &Meter) {
-    let seconds = pick(rng, &WATCH_SECONDS).copied().unwrap_or(1);
+    let seconds = WATCH_SECONDS[rng.below(WATCH_SECONDS.len() as u64) as usize];
     for _ in 0..seconds * u64::from(TICKS_PER_SECOND) {
         meter.pause().await;
         let before = player.world().meter().total();

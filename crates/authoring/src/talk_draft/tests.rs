@@ -4,11 +4,11 @@ use windtunnel_engine::kernel::{Rng, Work};
 use windtunnel_engine::world::{ClientSpec, Role};
 use windtunnel_lesson::saved_run::outcome_digest;
 use windtunnel_lesson::{Budget, playground};
+use windtunnel_player::RandomUse;
+use windtunnel_player_testing::*;
 use windtunnel_testing::seeds;
 
 use super::*;
-use crate::RandomUse;
-use crate::testing::*;
 
 /// Makes the talk of a player, and checks that no slice of that work would freeze the page.
 fn try_draft(player: &Player) -> Result<TalkDraft, String> {
@@ -54,7 +54,7 @@ fn present(draft: &TalkDraft) -> Player {
     let mut player = open_lesson(&talk);
     while player.tick(100.0) {}
     for _ in 0..4 * draft.steps {
-        player.play_out(PlayerCommand::Presentation(crate::Direction::Next));
+        player.play_out(PlayerCommand::Presentation(windtunnel_player::Direction::Next));
     }
     assert_eq!(player.panel().next, NextStep::End);
     player

@@ -74,12 +74,12 @@ const fn name(tag: &Tag<'_>, cell: &'static str) -> &'static str {
 
 #[cfg(test)]
 mod tests {
+    use windtunnel_lesson::Lesson;
+    use windtunnel_lesson::TEMPLATE;
     use windtunnel_lesson::playground;
     use windtunnel_lesson::third_party::{Audience, Review};
 
     use super::*;
-    use windtunnel_lesson::Lesson;
-    use windtunnel_lesson::TEMPLATE;
 
     #[test]
     fn each_part_of_the_guide_begins_with_its_heading_and_has_tables() {

@@ -226,9 +226,10 @@ pub fn has_exercise(lesson: &Lesson) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use windtunnel_lesson::TEMPLATE;
     use windtunnel_lesson::third_party::{Audience, Review};
+
+    use super::*;
 
     #[test]
     fn a_figure_gets_no_tick_if_it_leaves_out_a_control_or_has_an_error() {

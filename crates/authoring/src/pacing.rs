@@ -6,9 +6,7 @@ use std::sync::Arc;
 use windtunnel_lesson::model::Part;
 use windtunnel_lesson::prose::plain;
 use windtunnel_lesson::{Lesson, WaitReason};
-
-use crate::player::command::{LessonCommand, PlayerCommand};
-use crate::player::{OpenError, Player};
+use windtunnel_player::{LessonCommand, OpenError, Player, PlayerCommand};
 
 /// The longest time a lesson may keep its reader waiting after an action, in milliseconds.
 pub const MAX_READER_WAIT_MS: f64 = 6_000.0;
