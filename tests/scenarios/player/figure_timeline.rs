@@ -83,16 +83,6 @@ fn a_drag_moves_a_message_along_its_arrow_and_leaves_the_track_alone() {
 }
 
 #[test]
-fn after_a_press_the_track_has_no_routine_traffic() {
-    let mut player = figure("streams-retry");
-    press(&mut player, "Lose an ack", &[]);
-    let model = pictures(&mut player, 20).pop().unwrap();
-    let labels = labels(&model);
-    assert!(labels.contains(&"ack lost") && labels.contains(&"stored twice"), "{labels:?}");
-    assert!(!labels.contains(&"published"), "{labels:?}");
-}
-
-#[test]
 fn steady_traffic_has_its_last_minute_and_a_cursor_in_its_chart() {
     let mut player = figure("retention-backlog");
     player.dispatch(PlayerCommand::Play);

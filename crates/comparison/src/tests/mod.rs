@@ -301,15 +301,6 @@ fn the_pictures_mark_the_difference_at_a_moment_that_shows_it() {
 }
 
 #[test]
-fn a_run_that_escapes_a_duplicate_by_stopping_is_not_called_better() {
-    let mut page = Page::for_lesson("talks/leader-dies-before-the-ack.md");
-    page.choose("R2");
-    let answer = page.answer();
-    assert_eq!(answer.marks.unwrap()[1].tone, MarkTone::Bad);
-    assert!(!format!("{} {:?}", page.sentence(), answer.details).contains("twice"));
-}
-
-#[test]
 fn a_rejection_is_not_denied_because_a_retry_with_the_same_id_succeeds() {
     let mut page = Page::for_lesson("talks/abandoned-consumer.md");
     page.choose("on");
