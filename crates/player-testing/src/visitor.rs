@@ -1,5 +1,8 @@
 //! A visitor who uses a playground at random, with extreme and hostile values, and injects faults.
 
+use std::borrow::Borrow;
+use std::ops::Range;
+
 use windtunnel_engine::kernel::{ProcId, Rng};
 use windtunnel_lesson::controls::{ControlKind, Controls, Values};
 use windtunnel_lesson::playground::PublishedPlayground;
@@ -34,7 +37,7 @@ const TEXTS: [&str; 22] = [
 ];
 
 /// Lines that harm the messages of the playgrounds. Those for another playground fail, and change nothing.
-pub const HARMS: [&str; 10] = [
+pub const HARM: Action = Action::Line(&[
     "nats consumer edit ORDERS billing --max-pending 1 -f",
     "nats consumer pause ORDERS shipping 1h -f",
     "nats pub -J orders.paid a --count 70",
@@ -45,7 +48,18 @@ pub const HARMS: [&str; 10] = [
     "nats consumer add ORDERS audit --pull --defaults",
     "nats pub -J orders.new a --count 12",
     "fault corrupt-message us-east/n1",
-];
+]);
+
+/// A kind of thing that a visitor does.
+#[derive(Debug, Clone, Copy)]
+pub enum Action {
+    /// Injects a random fault, or heals all.
+    Fault,
+    /// Enters one of these lines.
+    Line(&'static [&'static str]),
+    /// Uses a random control.
+    Press,
+}
 
 /// A visitor of one playground or figure.
 pub struct Visitor {
@@ -55,6 +69,8 @@ pub struct Visitor {
     pub playground: Arc<Lesson>,
     /// The controls of that playground.
     pub controls: Arc<Controls>,
+    /// The seed of all that the visitor does.
+    pub seed: u64,
     rng: Rng,
     /// The actions so far, for the message of a failure.
     pub log: Vec<String>,
@@ -76,6 +92,7 @@ impl Visitor {
         Self {
             player: open_lesson(&playground),
             controls: Arc::clone(playground.playground_controls().unwrap()),
+            seed,
             rng: Rng::new(seed),
             log: vec![format!("{} with seed {seed}", playground.file)],
             playground,
@@ -99,6 +116,23 @@ impl Visitor {
     pub fn use_control(&mut self, index: usize, values: Values) {
         self.log.push(format!("{} {values:?}", self.controls.all[index].label));
         self.player.complete(PlayerCommand::UseControl { index, values });
+    }
+
+    /// Does one of the actions at random. One that is listed twice is twice as likely.
+    pub fn do_one_of(&mut self, actions: &[Action]) {
+        let line = match actions[self.below(actions.len())] {
+            Action::Fault => Some(random_fault(self)),
+            Action::Line(lines) => Some(lines[self.below(lines.len())].to_owned()),
+            Action::Press => None,
+        };
+        self.enter_or_press(line);
+    }
+
+    /// Lets one of these screen times pass, chosen at random.
+    pub fn pass_one_of(&mut self, times_ms: &[usize]) {
+        let ms = times_ms[self.below(times_ms.len())];
+        self.log.push(format!("watch {ms} ms"));
+        self.pass(ms);
     }
 
     /// Enters a line or, without one, uses a random control.
@@ -158,4 +192,29 @@ pub fn random_fault(visitor: &mut Visitor) -> String {
         7 => format!("fault lose-ack {app}"),
         _ => "fault heal all".to_owned(),
     }
+}
+
+/// Returns a visitor for each seed. They take the files in turn.
+pub fn visitors(files: &[impl AsRef<str>], seeds: Range<u64>) -> impl Iterator<Item = Visitor> {
+    seeds.map(|seed| Visitor::in_file(files[seed as usize % files.len()].as_ref(), seed))
+}
+
+/// Makes every visit, and returns what they have found.
+///
+/// # Panics
+/// A visit has failed. The message has the actions of each failed visit.
+#[track_caller]
+pub fn visit_all<V: Borrow<Visitor>, T>(
+    visitors: impl IntoIterator<Item = V>,
+    mut visit: impl FnMut(&mut V) -> Result<T, String>,
+) -> Vec<T> {
+    let (mut found, mut failures) = (Vec::new(), Vec::new());
+    for mut visitor in visitors {
+        match visit(&mut visitor) {
+            Ok(result) => found.push(result),
+            Err(why) => failures.push(format!("{why}\n  {}", visitor.borrow().log.join("; "))),
+        }
+    }
+    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+    found
 }

@@ -1,6 +1,6 @@
 //! Playgrounds as figures: the picture stays in its box, and only the controls that apply are offered.
 
-use windtunnel_player_testing::visitor::Visitor;
+use windtunnel_player_testing::visitor::{Visitor, visit_all};
 use windtunnel_shapes::topology;
 
 use super::legibility::{assert_no_findings, crossings, illegible, resized};
@@ -57,42 +57,45 @@ pub(super) fn findings(player: &mut Player, width: f64, height: f64) -> Vec<Stri
     found
 }
 
-fn visit(seed: u64, widths: &[f64]) -> Vec<String> {
-    let mut found = Vec::new();
-    for file in playground_and_figure_files() {
-        let mut visitor = Visitor::in_file(&file, seed);
-        let offered = visitor.player.view_model().controls.unwrap().controls.in_figure();
-        let heights: Vec<f64> = widths.iter().map(|it| visitor.player.figure_height(*it)).collect();
-        for _ in 0..=PRESSES {
-            for (width, height) in widths.iter().zip(&heights) {
-                for finding in findings(&mut visitor.player, *width, *height) {
-                    found.push(format!("{} at {width}: {finding}", visitor.log[0]));
-                }
+fn check_visit(visitor: &mut Visitor, widths: &[f64]) -> Result<(), String> {
+    let offered = visitor.controls.in_figure();
+    let heights: Vec<f64> = widths.iter().map(|it| visitor.player.figure_height(*it)).collect();
+    for _ in 0..=PRESSES {
+        for (width, height) in widths.iter().zip(&heights) {
+            let found = findings(&mut visitor.player, *width, *height);
+            if !found.is_empty() {
+                return Err(format!("at {width}: {found:?}"));
             }
-            let mut choices = (0..MAX_TRIES).filter_map(|_| visitor.choose_control());
-            // While the commands of one press run, the next control may not be offered yet.
-            if let Some((index, values)) = choices.find(|(index, _)| offered.contains(index)) {
-                visitor.use_control(index, values);
-            }
-            let ms = [300, 1_500, 4_000][visitor.below(3)];
-            visitor.pass(ms);
         }
-        assert_eq!(visitor.player.figure_height(widths[0]), heights[0], "{:#?}", visitor.log);
+        let mut choices = (0..MAX_TRIES).filter_map(|_| visitor.choose_control());
+        // While the commands of one press run, the next control may not be offered yet.
+        if let Some((index, values)) = choices.find(|(index, _)| offered.contains(index)) {
+            visitor.use_control(index, values);
+        }
+        visitor.pass_one_of(&[300, 1_500, 4_000]);
     }
-    found
+    assert_eq!(visitor.player.figure_height(widths[0]), heights[0], "{:#?}", visitor.log);
+    Ok(())
+}
+
+/// Visits every playground and figure with each seed.
+fn check_all(seeds: Range<u64>, widths: &[f64]) {
+    let files = playground_and_figure_files();
+    let visitors =
+        seeds.flat_map(|seed| files.iter().map(move |file| Visitor::in_file(file, seed)));
+    visit_all(visitors, |visitor| check_visit(visitor, widths));
 }
 
 #[test]
 fn every_figure_stays_legible_and_true_in_its_box() {
-    assert_no_findings(visit(0, &[PHONE_WIDTH, 640.0]));
+    check_all(0..1, &[PHONE_WIDTH, 640.0]);
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn every_figure_stays_legible_and_true_at_all_widths() {
     let widths = [FIGURE_WIDTHS.as_slice(), &[330.0, 420.0, 520.0, 600.0, 720.0, 1_000.0]].concat();
-    let seeds = seeds::chosen_or(1..2);
-    assert_no_findings(seeds.flat_map(|seed| visit(seed, &widths)).collect());
+    check_all(seeds::chosen_or(1..2), &widths);
 }
 
 #[test]

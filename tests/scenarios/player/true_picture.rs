@@ -5,7 +5,7 @@ use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_lesson::playground;
 use windtunnel_model::{Bar, Cell, CellKind, ClusterPanel, HarmBadge, Label};
-use windtunnel_player_testing::visitor::{HARMS, Visitor, random_fault};
+use windtunnel_player_testing::visitor::{Action, HARM, Visitor, visit_all};
 
 use super::true_lanes::check_lanes;
 use super::*;
@@ -227,7 +227,8 @@ pub(super) fn check_cells_and_badges(world: &World, stage: &Stage) -> Result<Vec
     Ok(badges().map(|badge| badge.count).collect())
 }
 
-fn visit(seed: u64) -> Result<Vec<Count>, String> {
+/// Returns a visitor of a playground. Every second round of the playgrounds has tokens.
+fn visitor(seed: u64) -> Visitor {
     let file = playground::ALL[seed as usize % playground::ALL.len()].file;
     let has_tokens = seed as usize / playground::ALL.len() % 2 == 1;
     let mut visitor = Visitor::in_playground(
@@ -237,27 +238,25 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
     if has_tokens {
         visitor.log.push("draw tokens".to_owned());
     }
+    visitor
+}
+
+/// Returns the counts that the badges have shown.
+fn check_visit(visitor: &mut Visitor) -> Result<Vec<Count>, String> {
     let mut shown = Vec::new();
     for _ in 0..ACTIONS {
-        let line = match visitor.below(4) {
-            0 => Some(random_fault(&mut visitor)),
-            1 => Some(HARMS[visitor.below(HARMS.len())].to_owned()),
-            _ => None,
-        };
-        visitor.enter_or_press(line);
+        visitor.do_one_of(&[Action::Fault, HARM, Action::Press, Action::Press]);
         if visitor.below(4) == 0 {
             let regions = visitor.player.world().topology().clusters.len();
             let region = ClusterId(visitor.below(regions));
             visitor.player.dispatch(PlayerCommand::Fold(region));
             visitor.log.push(format!("fold or unfold region {}", region.0));
         }
-        let watch_ms = [300, 700, 2_000, 8_000][visitor.below(4)];
-        visitor.pass(watch_ms);
+        visitor.pass_one_of(&[300, 700, 2_000, 8_000]);
         for (width, height) in SIZES {
             visitor.player.resize(width, height);
             let stage = visitor.player.stage();
-            let checked = check_stage(visitor.player.world(), &stage);
-            shown.extend(checked.map_err(|why| format!("{why}\n  {}", visitor.log.join("; ")))?);
+            shown.extend(check_stage(visitor.player.world(), &stage)?);
         }
     }
     Ok(shown)
@@ -266,15 +265,7 @@ fn visit(seed: u64) -> Result<Vec<Count>, String> {
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn cells_bars_and_badges_are_true_of_the_streams() {
-    let mut shown = Vec::new();
-    let mut failures = Vec::new();
-    for seed in seeds::chosen_or(0..60) {
-        match visit(seed) {
-            Ok(counts) => shown.extend(counts),
-            Err(why) => failures.push(why),
-        }
-    }
-    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+    let shown = visit_all(seeds::chosen_or(0..60).map(visitor), check_visit).concat();
     if seeds::are_default() {
         assert!(shown.contains(&Count::RemovedUnread), "no visitor has seen a removed message");
     }

@@ -3,11 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use windtunnel_engine::kernel::{ProcId, ProcState, Rng};
+use windtunnel_engine::kernel::{ProcId, ProcState};
 use windtunnel_engine::world::{Replica, StreamView};
 use windtunnel_model::{Bar, Cell, CellKind, Explanation, LinkLineKind, Rect};
 use windtunnel_panels::explain::explain_all;
-use windtunnel_player_testing::visitor::{HARMS, Visitor, random_fault};
+use windtunnel_player_testing::visitor::Action::{Fault, Press};
+use windtunnel_player_testing::visitor::{HARM, Visitor, visit_all, visitors};
 use windtunnel_query::copies::feed::Feed;
 use windtunnel_query::outages::partition::is_region_down;
 use windtunnel_testing::designs::Design;
@@ -211,109 +212,78 @@ fn check(player: &mut Player) -> (usize, Vec<String>) {
     (check.tooltips.len(), check.found)
 }
 
-/// The results of a sweep.
-#[derive(Default)]
-struct Sweep {
-    tooltips: usize,
-    failures: Vec<String>,
+/// Checks the current picture, and returns the number of its tooltips.
+fn check_picture(player: &mut Player) -> Result<usize, String> {
+    // In an overview, the picture of a running clock lags behind the world.
+    player.dispatch(PlayerCommand::Pause);
+    let (tooltips, found) = check(player);
+    player.dispatch(PlayerCommand::Play);
+    found.into_iter().next().map_or(Ok(tooltips), Err)
 }
 
-impl Sweep {
-    /// Checks the current picture, and returns whether all is true.
-    fn look(&mut self, player: &mut Player, log: &[String]) -> bool {
-        // In an overview, the picture of a running clock lags behind the world.
-        player.dispatch(PlayerCommand::Pause);
-        let (tooltips, found) = check(player);
-        player.dispatch(PlayerCommand::Play);
-        self.tooltips += tooltips;
-        self.failures.extend(found.first().map(|first| format!("{first}\n  {}", log.join("; "))));
-        found.is_empty()
+/// Returns the number of tooltips that were checked.
+fn check_visit(visitor: &mut Visitor) -> Result<usize, String> {
+    if visitor.playground.file.starts_with("figures/") {
+        let width = if visitor.below(2) == 0 { PHONE } else { WIDE };
+        let height = visitor.player.figure_height(width);
+        draw(&mut visitor.player, width, height);
+    } else if visitor.below(2) == 0 {
+        visitor.player.dispatch(PlayerCommand::Fold(ClusterId::FIRST));
     }
-
-    fn visit(&mut self, file: &str, seed: u64) {
-        let mut visitor = Visitor::in_file(file, seed);
-        if file.starts_with("figures/") {
-            let width = if visitor.below(2) == 0 { PHONE } else { WIDE };
-            let height = visitor.player.figure_height(width);
-            draw(&mut visitor.player, width, height);
-        } else if visitor.below(2) == 0 {
-            visitor.player.dispatch(PlayerCommand::Fold(ClusterId::FIRST));
-        }
-        for _ in 0..ACTIONS {
-            let line = match visitor.below(6) {
-                0 | 1 => Some(random_fault(&mut visitor)),
-                2 => Some(HARMS[visitor.below(HARMS.len())].to_owned()),
-                _ => None,
-            };
-            visitor.enter_or_press(line);
-            for ms in LOOKS {
-                visitor.pass(ms);
-                if !self.look(&mut visitor.player, &visitor.log) {
-                    return;
-                }
-            }
+    let mut tooltips = 0;
+    for _ in 0..ACTIONS {
+        visitor.do_one_of(&[Fault, Fault, HARM, Press, Press, Press]);
+        for ms in LOOKS {
+            visitor.pass(ms);
+            tooltips += check_picture(&mut visitor.player)?;
         }
     }
+    Ok(tooltips)
+}
 
-    fn build_and_break(&mut self, seed: u64) {
-        let design = Design::random(seed);
-        let mut world = playground_world("empty");
-        type_lines(&mut world, &Vec::from_iter(design.lines()));
-        let mut player = Player::new(world);
-        let mut rng = Rng::new(seed);
-        let mut below = |count: usize| rng.below(count as u64) as usize;
-        let mut log = vec![format!("the design {seed}")];
-        for _ in 0..2 * ACTIONS {
-            let region = design.regions[below(design.regions.len())];
-            let server = format!("{region}/n{}", 1 + below(3));
-            let line = match below(8) {
-                0 => format!("fault dark {region}"),
-                1 => format!("fault power-cut {server}"),
-                2 => format!("fault pause {server}"),
-                3 => "fault heal all".to_owned(),
-                _ => design.writes[below(design.writes.len())].clone(),
-            };
-            player.enter(&line);
-            log.push(line);
-            if below(4) == 0 {
-                player.dispatch(PlayerCommand::Fold(ClusterId(below(design.regions.len()))));
-            }
-            for _ in 0..1 + below(20) {
-                player.tick(100.0);
-            }
-            player.finish_work();
-            if !self.look(&mut player, &log) {
-                return;
-            }
+/// Builds a random design and breaks it. Returns the number of tooltips that were checked.
+fn check_design(visitor: &mut Visitor) -> Result<usize, String> {
+    let design = Design::random(visitor.seed);
+    let mut world = playground_world("empty");
+    type_lines(&mut world, &Vec::from_iter(design.lines()));
+    visitor.player = Player::new(world);
+    let mut tooltips = 0;
+    for _ in 0..2 * ACTIONS {
+        let region = design.regions[visitor.below(design.regions.len())];
+        let server = format!("{region}/n{}", 1 + visitor.below(3));
+        let line = match visitor.below(8) {
+            0 => format!("fault dark {region}"),
+            1 => format!("fault power-cut {server}"),
+            2 => format!("fault pause {server}"),
+            3 => "fault heal all".to_owned(),
+            _ => design.writes[visitor.below(design.writes.len())].clone(),
+        };
+        visitor.player.enter(&line);
+        visitor.log.push(line);
+        if visitor.below(4) == 0 {
+            let region = ClusterId(visitor.below(design.regions.len()));
+            visitor.player.dispatch(PlayerCommand::Fold(region));
         }
+        let ms = 100 * (1 + visitor.below(20));
+        visitor.pass(ms);
+        tooltips += check_picture(&mut visitor.player)?;
     }
-
-    fn finish(self) {
-        let failures = self.failures;
-        assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
-        assert!(self.tooltips > 0);
-    }
+    Ok(tooltips)
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn tooltips_are_true_of_their_parts_in_figures_and_playgrounds() {
     let files = playground_and_figure_files();
-    let mut sweep = Sweep::default();
-    for seed in seeds::chosen_or(0..2 * files.len() as u64) {
-        sweep.visit(&files[seed as usize % files.len()], seed);
-    }
-    sweep.finish();
+    let visitors = visitors(&files, seeds::chosen_or(0..2 * files.len() as u64));
+    assert!(visit_all(visitors, check_visit).iter().any(|tooltips| *tooltips > 0));
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn tooltips_are_true_of_their_parts_in_random_designs() {
-    let mut sweep = Sweep::default();
-    for seed in seeds::chosen_or(0..8) {
-        sweep.build_and_break(seed);
-    }
-    sweep.finish();
+    let visitors = visitors(&["playgrounds/empty.md"], seeds::chosen_or(0..8));
+    assert!(visit_all(visitors, check_design).iter().any(|tooltips| *tooltips > 0));
 }
 
 fn on_phone(figure: &str) -> Player {

@@ -5,6 +5,7 @@
 
 mod examples;
 
+use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use windtunnel_console::console_for;
@@ -12,7 +13,7 @@ use windtunnel_diagnosis::diagnose_source;
 use windtunnel_engine::kernel::{Machine, Rng};
 use windtunnel_engine::world::results::{HistoryPoint, Results, StreamKey};
 use windtunnel_lesson::playground::{self, PublishedPlayground};
-use windtunnel_player_testing::visitor::{Visitor, random_fault};
+use windtunnel_player_testing::visitor::{Visitor, random_fault, visit_all};
 use windtunnel_query::copies::feed::{Feed, FeedState};
 
 use super::true_picture::check_cells_and_badges;
@@ -69,6 +70,12 @@ struct Visit {
     rng: Rng,
     /// The counts that were not zero at some time.
     seen: BTreeSet<Count>,
+}
+
+impl Borrow<Visitor> for Visit {
+    fn borrow(&self) -> &Visitor {
+        &self.visitor
+    }
 }
 
 impl Visit {
@@ -232,30 +239,21 @@ fn check_page(player: &mut Player) -> Result<(), String> {
 }
 
 /// Checks some seeds, and returns the counts that were not always zero.
-fn visit_all(seeds: Range<u64>) -> BTreeSet<Count> {
+fn check_visits(seeds: Range<u64>) -> Vec<Count> {
     let mut talks = Talks::default();
-    let mut seen = BTreeSet::new();
-    let mut failures = Vec::new();
-    for seed in seeds {
-        let mut visit = Visit::new(seed, &mut talks);
-        if let Err(why) = visit.run() {
-            failures.push(format!("{why}\n  {}", visit.visitor.log.join("; ")));
-        }
-        seen.append(&mut visit.seen);
-    }
-    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
-    seen
+    let visits = seeds.map(|seed| Visit::new(seed, &mut talks));
+    visit_all(visits, |visit| visit.run().map(|()| Vec::from_iter(visit.seen.clone()))).concat()
 }
 
 #[test]
 fn the_page_agrees_with_the_counts() {
-    assert!(visit_all(0..8).contains(&Count::Missed));
+    assert!(check_visits(0..8).contains(&Count::Missed));
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn the_page_agrees_with_the_counts_for_many_more_visitors() {
-    let seen = visit_all(seeds::chosen_or(8..60));
+    let seen = check_visits(seeds::chosen_or(8..60));
     if seeds::are_default() {
         // To agree on zero proves little.
         for count in

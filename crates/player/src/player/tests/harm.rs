@@ -7,7 +7,7 @@ use windtunnel_query::apps::busy::is_busy;
 
 use super::*;
 use crate::player::policy::timing::MAX_READ_MS;
-use crate::testing::visitor::{HARMS, Visitor, random_fault};
+use crate::testing::visitor::{Action, HARM, Visitor, visit_all, visitors};
 
 /// The number of things that a visitor does.
 const ACTIONS: usize = 6;
@@ -15,6 +15,7 @@ const ACTIONS: usize = 6;
 const LOOK_MS: usize = 500;
 /// The number of looks after an action.
 const LOOKS: usize = 10;
+const POWER: Action = Action::Line(&["fault power-cut us-east", "fault restart us-east"]);
 
 /// Returns the numbers in a text, in digits or in words.
 fn numbers_in(text: &str) -> Vec<u64> {
@@ -68,19 +69,11 @@ fn check_caption(player: &mut Player) -> Result<BTreeSet<Count>, String> {
 }
 
 /// Returns the counts that were told.
-fn visit(visitor: &mut Visitor) -> Result<BTreeSet<Count>, String> {
+fn check_visit(visitor: &mut Visitor) -> Result<BTreeSet<Count>, String> {
     let mut told = BTreeSet::new();
     let mut counts = check_counts(visitor.player.world())?;
     for _ in 0..ACTIONS {
-        let line = match visitor.below(6) {
-            0 => Some(random_fault(visitor)),
-            1 => Some(
-                ["fault power-cut us-east", "fault restart us-east"][visitor.below(2)].to_owned(),
-            ),
-            2 | 3 => Some(HARMS[visitor.below(HARMS.len())].to_owned()),
-            _ => None,
-        };
-        visitor.enter_or_press(line);
+        visitor.do_one_of(&[Action::Fault, POWER, HARM, HARM, Action::Press, Action::Press]);
         for _ in 0..LOOKS {
             let before = std::mem::replace(&mut counts, check_counts(visitor.player.world())?);
             let now_told = check_caption(&mut visitor.player)?;
@@ -101,31 +94,17 @@ fn visit(visitor: &mut Visitor) -> Result<BTreeSet<Count>, String> {
     Ok(told)
 }
 
-fn visit_all(files: &[String], seeds: Range<u64>) -> BTreeSet<Count> {
-    let mut told = BTreeSet::new();
-    let mut failures = Vec::new();
-    for seed in seeds {
-        let mut visitor = Visitor::in_file(&files[seed as usize % files.len()], seed);
-        match visit(&mut visitor) {
-            Ok(counts) => told.extend(counts),
-            Err(why) => failures.push(format!("{why}\n  {}", visitor.log.join("; "))),
-        }
-    }
-    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
-    told
-}
-
 #[test]
 fn a_count_of_harm_that_rises_is_in_the_caption() {
     let files = ["figures/mirror-link.md", "figures/retention-discard.md"];
-    let told = visit_all(&files.map(str::to_owned), 0..8);
-    assert!(told.contains(&Count::LostButCopied), "{told:?}");
+    let told = visit_all(visitors(&files, 0..8), check_visit);
+    assert!(told.iter().any(|it| it.contains(&Count::LostButCopied)), "{told:?}");
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn a_count_of_harm_that_rises_is_in_the_caption_of_every_playground() {
-    visit_all(&playground_and_figure_files(), seeds::chosen_or(0..60));
+    visit_all(visitors(&playground_and_figure_files(), seeds::chosen_or(0..60)), check_visit);
 }
 
 /// Returns a playground whose worker has stopped, while orders keep coming and push out unread ones.

@@ -83,8 +83,7 @@ impl Visitor {
             3 => PlayerCommand::Pause,
             _ => {
                 self.use_random_control();
-                let ms = [0, 100, 1_000, 4_000][self.below(4)];
-                return self.pass(ms);
+                return self.pass_one_of(&[0, 100, 1_000, 4_000]);
             }
         };
         self.log.push(format!("{command:?}"));
@@ -176,7 +175,7 @@ impl Visitor {
     }
 }
 
-fn visit(seeds: Range<u64>) {
+fn check_for_dead_ends(seeds: Range<u64>) {
     for seed in seeds {
         for published in playground::ALL {
             let mut visitor = Visitor::new(published, seed);
@@ -194,13 +193,13 @@ fn visit(seeds: Range<u64>) {
 
 #[test]
 fn random_presses_lead_to_no_dead_end_and_their_link_replays_them() {
-    visit(0..1);
+    check_for_dead_ends(0..1);
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn random_presses_lead_to_no_dead_end_with_many_more_seeds() {
-    visit(seeds::chosen_or(1..windtunnel_testing::sweep_size(20)));
+    check_for_dead_ends(seeds::chosen_or(1..windtunnel_testing::sweep_size(20)));
 }
 
 #[test]

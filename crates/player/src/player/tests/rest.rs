@@ -9,12 +9,12 @@ use windtunnel_engine::kernel::{EventId, Time, block_on};
 use windtunnel_engine::server::{self, ConsumerNote, Removal};
 use windtunnel_engine::world::{Event, EventKind, NodeTimer, Note};
 use windtunnel_lesson::WaitReason;
-use windtunnel_lesson::playground::{self, PublishedPlayground};
+use windtunnel_lesson::playground;
 use windtunnel_query::apps::busy::is_busy;
 use windtunnel_query::pending::{Due, Pending, PendingThing};
 
 use super::*;
-use crate::testing::visitor::{Visitor, random_fault};
+use crate::testing::visitor::{Action, Visitor, visit_all, visitors};
 
 /// The time for which the judge runs on.
 const JUDGED_TIME: Span = Span::secs(180);
@@ -158,8 +158,7 @@ fn check_settling(world: &World) -> Result<(), String> {
     }
 }
 
-fn visit(published: PublishedPlayground, seed: u64) -> Result<(), String> {
-    let mut visitor = Visitor::new(published, seed);
+fn check_visit(visitor: &mut Visitor) -> Result<(), String> {
     if visitor.below(2) == 0 {
         visitor.log.push("highlights".to_owned());
         visitor.player.dispatch(PlayerCommand::SetPace(Pace::default()));
@@ -169,43 +168,29 @@ fn visit(published: PublishedPlayground, seed: u64) -> Result<(), String> {
         visitor.log.push("no traffic".to_owned());
         visitor.player.enter("app set shop per-second 0");
     }
-    let result = (0..ACTIONS).try_for_each(|_| {
-        let line = if visitor.below(2) == 0 { Some(random_fault(&mut visitor)) } else { None };
-        visitor.enter_or_press(line);
-        let watch_ms = [500, 3_000, MAX_WATCH_MS, MAX_WATCH_MS][visitor.below(4)];
-        visitor.log.push(format!("watch {watch_ms} ms"));
+    for _ in 0..ACTIONS {
+        visitor.do_one_of(&[Action::Fault, Action::Press]);
         visitor.player.runner.end_highlights(&mut visitor.player.playback);
-        visitor.pass(watch_ms);
+        visitor.pass_one_of(&[500, 3_000, MAX_WATCH_MS, MAX_WATCH_MS]);
         if visitor.player.playback.timeline.at_head() {
-            check_outlook(&mut visitor.player)
-        } else {
-            Ok(())
+            check_outlook(&mut visitor.player)?;
         }
-    });
-    result
-        .and_then(|()| check_captions(&visitor.player))
-        .and_then(|()| check_settling(visitor.player.world()))
-        .map_err(|why| format!("{why}\n  {}", visitor.log.join("; ")))
-}
-
-fn visit_all(seeds: Range<u64>) {
-    let published = |seed: u64| playground::ALL[seed as usize % playground::ALL.len()];
-    let failures: Vec<String> =
-        seeds.filter_map(|seed| visit(published(seed), seed).err()).collect();
-    assert!(failures.is_empty(), "{} failures:\n{}", failures.len(), failures.join("\n"));
+    }
+    check_captions(&visitor.player)?;
+    check_settling(visitor.player.world())
 }
 
 #[test]
 fn visitors_are_told_the_truth_about_what_is_to_come() {
-    visit_all(0..10);
+    visit_all(visitors(&playground::ALL.map(|it| it.file), 0..10), check_visit);
     // A mirror has two leaders, one of which is paused.
-    visit(PublishedPlayground::find("playgrounds/mirror.md").unwrap(), 2408).unwrap();
+    visit_all([Visitor::in_file("playgrounds/mirror.md", 2408)], check_visit);
 }
 
 #[test]
 #[ignore = "a sweep: run it with --ignored"]
 fn many_more_visitors_are_told_the_truth() {
-    visit_all(seeds::chosen_or(10..50));
+    visit_all(visitors(&playground::ALL.map(|it| it.file), seeds::chosen_or(10..50)), check_visit);
 }
 
 #[test]
