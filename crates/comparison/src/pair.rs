@@ -2,9 +2,10 @@
 
 use std::mem::swap;
 
-use windtunnel_engine::kernel::{Meter, RecordedMoment};
+use windtunnel_engine::kernel::{Meter, RecordedMoment, Time};
 use windtunnel_engine::world::{Input, World};
 use windtunnel_lesson::saved_run::{LinkedWhatIf, SavedRun};
+use windtunnel_lesson::what_if::PreparedWhatIf;
 use windtunnel_player::{Player, PlayerCommand, SessionSource};
 use windtunnel_text::short;
 use windtunnel_what_if::{Change, RecordedRun, Repeated, Script, kinds};
@@ -15,7 +16,6 @@ use crate::model::PairModel;
 use crate::remarks;
 use crate::scoreboard::{Scoreboard, Verdict};
 use crate::settled::SettledRun;
-use crate::slide::Question;
 use crate::source::RunSource;
 
 /// The sentence for a difference that the second part of a question has not caused.
@@ -74,6 +74,13 @@ impl Session {
         self.player.take_workers_of(stage.player);
         swap(&mut self.player, stage.player);
     }
+}
+
+/// A prepared what-if, with the time at which its step ends in the talk.
+#[derive(Debug, Clone)]
+pub(crate) struct Question {
+    pub(crate) what_if: PreparedWhatIf,
+    pub(crate) end: Time,
 }
 
 /// A run, and the same run with a change.

@@ -14,8 +14,7 @@ use windtunnel_player::Player;
 use windtunnel_what_if::{RecordedRun, Repeat, Repeated, Script, Sequel};
 
 use crate::model::WorkProgress;
-use crate::pair::{Pair, Session};
-use crate::slide::Question;
+use crate::pair::{Pair, Question, Session};
 use crate::source::RunSource;
 
 /// The time between the moment at which both runs have settled, and an action that is added to them.

@@ -1,14 +1,12 @@
 //! The slide of a comparison: a question, both runs at one moment, and the answer. A what-if that a talk has
 //! prepared first shows its question alone, and the runs are computed while the room guesses.
 
-use windtunnel_engine::kernel::Time;
-use windtunnel_lesson::what_if::PreparedWhatIf;
 use windtunnel_model::lesson::WordsView;
 use windtunnel_panels::lesson_panel::unlinked_words;
 use windtunnel_player::{Direction, Player, PlayerCommand};
 
 use crate::model::SlideModel;
-use crate::pair::OnStage;
+use crate::pair::{OnStage, Question};
 use crate::preparation::Comparison;
 use crate::side_by_side::{self, Still};
 use crate::source::RunSource;
@@ -20,13 +18,6 @@ pub(crate) struct Asked {
     pub(crate) question: Question,
     /// Its comparison, from the time it is ready until the speaker asks for the answer.
     pub(crate) waiting: Option<Comparison>,
-}
-
-/// A prepared what-if, with the time at which its step ends in the talk.
-#[derive(Debug, Clone)]
-pub(crate) struct Question {
-    pub(crate) what_if: PreparedWhatIf,
-    pub(crate) end: Time,
 }
 
 /// The part of a what-if that is shown.
