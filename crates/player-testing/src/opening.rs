@@ -3,6 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, OnceLock};
 
+use windtunnel_engine::kernel::RecordedMoment;
+use windtunnel_engine::world::Topology;
+
 use super::*;
 
 /// Opens a test world without a playground, as the link of a third party's playground does.
@@ -91,26 +94,23 @@ pub fn open_listed_playgrounds() -> impl Iterator<Item = (&'static str, Player)>
 
 /// Returns the world in which a playground begins.
 pub fn playground_world(name: &str) -> World {
-    read_set_up_playground(&format!("playgrounds/{name}.md")).initial_world().unwrap()
+    World::new(initial_topology(&format!("playgrounds/{name}.md"))).unwrap()
 }
 
-/// Reads a playground whose setup is already a part of its topology. The lines of a setup are slow, so they
-/// are typed only once. The world itself is not kept: its clones would share one meter between tests.
-fn read_set_up_playground(file: &str) -> Arc<Lesson> {
-    static PLAYGROUNDS: Mutex<BTreeMap<String, Arc<OnceLock<Arc<Lesson>>>>> =
+/// Returns the topology with which the playground in this file begins. The lines of its setup are slow, so
+/// they are typed only once. The world itself is not kept: its clones would share one meter between tests.
+fn initial_topology(file: &str) -> Topology {
+    static TOPOLOGIES: Mutex<BTreeMap<String, Arc<OnceLock<Topology>>>> =
         Mutex::new(BTreeMap::new());
-    let cached = Arc::clone(PLAYGROUNDS.lock().unwrap().entry(file.to_owned()).or_default());
-    let set_up = || {
-        let playground = Arc::unwrap_or_clone(read_lesson(file));
-        let topology = playground.initial_world().unwrap().topology().clone();
-        Arc::new(Lesson { topology, setup: Vec::new(), ..playground })
-    };
-    Arc::clone(cached.get_or_init(set_up))
+    let cached = Arc::clone(TOPOLOGIES.lock().unwrap().entry(file.to_owned()).or_default());
+    cached.get_or_init(|| read_lesson(file).initial_world().unwrap().topology().clone()).clone()
 }
 
-/// Opens the playground in this file, without starting its clock.
+/// Opens the playground in this file, without starting its clock. A link brings its own world, which saves
+/// typing the setup again.
 fn open_paused(file: &str) -> Player {
-    open_lesson(&read_set_up_playground(file))
+    let start = SavedRun::up_to(&initial_topology(file), &[], RecordedMoment::untimed(0));
+    Player::open(SessionSource::Lesson(read_lesson(file), LessonStart::Link(start))).unwrap()
 }
 
 /// Opens a lesson at its first step, or a playground with its clock paused.

@@ -6,6 +6,7 @@ use super::*;
 fn the_what_if_of_a_long_lecture_continues_its_history_and_gives_the_answer_of_a_replay() {
     let mut player = lecture();
     player.apply(CRASH.at("us-east/n1"));
+    let crashed = player.playback().inputs().last().unwrap().position + 1;
     player.wait(scaled(100));
     let compared = |mut player: Player| {
         let own = player.world().clone();
@@ -18,7 +19,7 @@ fn the_what_if_of_a_long_lecture_continues_its_history_and_gives_the_answer_of_a
         stage.player.finish_work();
         let end = stage.player.world().digest();
         let marks = stage.player.view_model().playback.events;
-        assert!(marks.iter().filter_map(|it| it.caption.as_ref()).any(|it| it.contains("killed")));
+        assert!(marks.iter().any(|it| it.fault && it.position == crashed), "{crashed}: {marks:#?}");
         stage.player.dispatch(PlayerCommand::First);
         stage.player.finish_work();
         what_if.end(&mut stage);
