@@ -208,6 +208,12 @@ pub struct Page {
     pub version: &'static str,
 }
 
+impl Default for Page {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Page {
     /// Creates a page with a test world.
     pub fn new() -> Self {
