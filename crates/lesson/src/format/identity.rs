@@ -4,7 +4,7 @@
 
 use crate::format::trim::{unquoted, without_mark};
 
-/// The beginning of the [`file`] of a third-party text. No published file has it.
+/// The beginning of the [`file()`] of a third-party text. No published file has it.
 pub const FOLDER: &str = "third-party/";
 
 /// The most characters of an ID.
