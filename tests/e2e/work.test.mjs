@@ -230,6 +230,7 @@ test("a host that keeps a longer state gets the code too, for another computer",
     await host.goto(origin);
     const frame = await frameOf(host);
     await started(frame);
+    await button(frame, "More controls").click();
     await openTab(frame, "Program");
     return frame;
   };

@@ -195,7 +195,9 @@ test("the link of an author's finished lesson shows its answer and score in anot
   await elsewhere.goto(link);
   for (const _ of ["opened", "reloaded"]) {
     await started(elsewhere);
-    await expect(elsewhere.getByTestId("score")).toContainText("The score in this link: 0 of 1 question right");
+    await expect(elsewhere.getByTestId("score")).toContainText(
+      "The score in this link: 0 of 1 question right",
+    );
     expect(await elsewhere.getByTestId("beat").innerText()).toBe(
       answered.replace("Your score", "The score in this link"),
     );
