@@ -1,6 +1,5 @@
-// What versions 2.1 and 2.2 stored opens whole. Builds with their storage code wrote the files in
-// tests/compatibility, while they were used as the comments below say. A later build cannot make those again.
-// The build for 2.2 already wrote the console's field `own_files`, which was taken out.
+// What versions 2.1 and 2.2 stored opens whole. Their own builds wrote the files that these tests read, while
+// they were used as the comments below say. A later build cannot make those files again.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
