@@ -119,16 +119,19 @@ test("no result moves to another lesson and none falls, however the package chan
 test("the largest package has room for every result, step and answer", () => {
   const keys = Array.from({ length: 100 }, (_, n) => keyOf(n));
   const progress = "p.10.10.10.YYYYYYYYYY.YYY";
+  const withKeys = `${progress}.${"a".repeat(33)}-${"b".repeat(30)}-${"c".repeat(9)}`;
   const cmi = session({}, keys, keys, (record, save) => {
     for (const lesson of record.lessons) {
-      record.current = Object.assign(lesson, { progress, state: "7.".padEnd(4096, "x") });
+      record.current = Object.assign(lesson, { progress: withKeys, state: "7.".padEnd(4096, "x") });
       record.complete(1, 1);
       save();
     }
     expect(record.lacksRun()).toBe(true);
   });
   session(cmi, keys, keys, ({ lessons }) => {
-    expect(lessons.map((it) => [it.score, it.progress])).toEqual(keys.map(() => [100, progress]));
+    const kept = lessons.map((it) => [it.score, it.progress.replace(withKeys, progress)]);
+    expect(kept).toEqual(keys.map(() => [100, progress]));
+    expect(lessons.at(-1).progress, "the current lesson has its keys").toBe(withKeys);
   });
 });
 

@@ -221,7 +221,8 @@ const HANDLERS = {
       const steps = `${skipped.length > 1 ? "steps" : "step"} ${skipped.join(", ")}`;
       return notify(
         "skipped",
-        `To complete this lesson, do ${steps} too: go there and press Restart this step.`,
+        `To complete this lesson, do ${steps} yourself: go there, press Restart this step, and then go on ` +
+          "to the end.",
       );
     }
     // A task with tests counts as a question.

@@ -181,7 +181,8 @@ class LearnerRecord {
     const fields = new Map();
     /** @type {(entry: Entry, index: number, text: string) => boolean} */
     const put = (entry, index, text) => {
-      const length = text.length + (fields.has(entry) ? 0 : `|${entry.key},,,`.length);
+      const replaced = fields.get(entry)?.[index].length ?? -`|${entry.key},,,`.length;
+      const length = text.length - replaced;
       if (text === "" || length > room) return false;
       room -= length;
       fields.set(entry, (fields.get(entry) ?? [entry.key, "", "", ""]).with(index, text));
@@ -190,7 +191,10 @@ class LearnerRecord {
     for (const entry of all) {
       if (entry.isCompleted) put(entry, 1, String(entry.score ?? LearnerRecord.#UNSCORED));
     }
-    for (const entry of all) put(entry, 2, entry.progress || String(entry.step || ""));
+    // The keys at the end of a progress matter only if steps or questions move, so they come later.
+    for (const entry of all)
+      put(entry, 2, entry.progress.split(".", 6).join(".") || String(entry.step || ""));
+    for (const entry of all) put(entry, 2, entry.progress);
     // A state from an older record has the only copy of its answers.
     const byNeed = new Set([...all.filter(({ progress }) => progress === ""), ...all]);
     const withState = new Set();

@@ -3,6 +3,7 @@
 
 mod progress;
 mod reporter;
+mod revision;
 mod state;
 
 use serde::{Deserialize, Serialize};

@@ -1,11 +1,14 @@
 //! A learner's place and first tries without their run, as a state of a few characters:
-//! `p.STEP.FURTHEST.ITEMS.QUESTIONS.TASKS`. A SCORM record has room for one for each lesson of a course.
+//! `p.STEP.FURTHEST.ITEMS.QUESTIONS.TASKS.KEYS`. A SCORM record has room for one for each lesson of a course,
+//! at least without [the keys](revision).
 //!
 //! Each question and task has a character: `-` without a try, `Y` if it was solved, and otherwise `N` or the
 //! index of the wrong choice in base 36.
 
 use windtunnel_lesson::Lesson;
 use windtunnel_lesson::place::{LearnerRecord, Place, SavedChoice, SavedTries};
+
+use super::revision::{self, Revision};
 
 /// The beginning of such a state. The other states begin with the number of their format.
 pub(super) const PREFIX: &str = "p.";
@@ -32,33 +35,40 @@ pub(super) fn encode(lesson: &Lesson, place: &Place, tries: &SavedTries) -> Stri
     let tasks: String = tries.tasks.iter().map(mark).collect();
     let Place { step, furthest, items, .. } = *place;
     let (furthest, items) = if step > furthest { (step, 0) } else { (furthest, items) };
-    format!("{PREFIX}{step}.{furthest}.{items}.{questions}.{tasks}")
+    format!("{PREFIX}{step}.{furthest}.{items}.{questions}.{tasks}.{}", revision::keys(lesson))
 }
 
-/// Returns the place that a state has in a lesson; none if the state is damaged.
-pub(super) fn decode(lesson: &Lesson, text: &str) -> Option<Place> {
+/// Returns the place that a state has in a lesson, and whether the lesson has had a [`Revision`] since; none if
+/// the state is damaged.
+pub(super) fn decode(lesson: &Lesson, text: &str) -> Option<(Place, bool)> {
     let parts: Vec<&str> = text.strip_prefix(PREFIX)?.split('.').collect();
-    let [step, furthest, items, questions, tasks] = parts[..] else { return None };
-    let outcomes = |marks: &str| marks.chars().map(|it| (it != '-').then_some(it == 'Y')).collect();
+    let [step, furthest, items, questions, tasks, ref keys @ ..] = parts[..] else { return None };
+    let (step, furthest, items) = (step.parse().ok()?, furthest.parse().ok()?, items.parse().ok()?);
+    let [mut questions, mut tasks]: [Vec<Option<char>>; 2] =
+        [questions, tasks].map(|marks| marks.chars().map(|it| (it != '-').then_some(it)).collect());
+    let mut place = Place { step, furthest, items, ..lesson.first_place() };
+    let revision = keys.first().and_then(|keys| Revision::since(keys, lesson));
+    if let Some(revision) = &revision {
+        place = revision.furthest(lesson, furthest, items);
+        (questions, tasks) = (revision.questions(&questions), revision.tasks(&tasks));
+    }
     let mut choices = Vec::new();
     if questions.len() == lesson.predictions().count() {
-        for ((_, ask), mark) in lesson.predictions().zip(questions.chars()) {
+        for ((_, ask), mark) in lesson.predictions().zip(&questions) {
             // The author may have reordered the choices, so an index is trusted only to be a wrong one.
             let index = match mark {
-                'Y' => Some(ask.expected),
-                'N' => None,
-                _ => mark.to_digit(RADIX).map(|it| it as usize).filter(|it| *it != ask.expected),
+                Some('Y') => Some(ask.expected),
+                Some('N') | None => None,
+                Some(digit) => {
+                    digit.to_digit(RADIX).map(|it| it as usize).filter(|it| *it != ask.expected)
+                }
             };
             choices.push(index.map(|index| SavedChoice { text: String::new(), index }));
         }
     }
-    let tries =
-        SavedTries { answers: outcomes(questions), tasks: outcomes(tasks), is_from_link: false };
-    Some(Place {
-        step: step.parse().ok()?,
-        furthest: furthest.parse().ok()?,
-        items: items.parse().ok()?,
-        record: LearnerRecord { choices, first_tries: Some(tries), ..LearnerRecord::default() },
-        ..lesson.first_place()
-    })
+    let [answers, tasks] =
+        [questions, tasks].map(|marks| marks.iter().map(|mark| Some((*mark)? == 'Y')).collect());
+    let first_tries = Some(SavedTries { answers, tasks, is_from_link: false });
+    place.record = LearnerRecord { choices, first_tries, ..LearnerRecord::default() };
+    Some((place, revision.is_some()))
 }

@@ -9,6 +9,7 @@ use windtunnel_lesson::saved_run::{self, FormatError, SavedRun};
 use windtunnel_lesson::{Lesson, Playthrough, page};
 
 use super::progress;
+use super::revision::{self, Revision};
 use crate::player::{LessonStart, Player, SessionSource};
 use crate::program_drafts::ProgramDrafts;
 
@@ -37,6 +38,9 @@ struct HostState {
     answers: Vec<Option<bool>>,
     /// For each task that is decided, true if it was solved without help.
     tasks: Vec<Option<bool>>,
+    /// The [keys](revision::keys) of the lesson; empty in a state from version 2.2 or earlier.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    keys: String,
     /// The code in the tab *Program*, if the host keeps it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     programs: Option<ProgramDrafts>,
@@ -101,8 +105,9 @@ pub(super) fn encode_lesson(player: &Player, lesson: &Lesson, room: &StateRoom) 
     place.record.first_tries.take_if(|tries| !tries.is_from_link);
     let tries = player.playback().own_first_tries().save(lesson);
     let progress = progress::encode(lesson, place, &tries);
-    let mut state =
-        HostState { run, answers: tries.answers, tasks: tries.tasks, programs: room.programs() };
+    let keys = if lesson.is_playground { String::new() } else { revision::keys(lesson) };
+    let SavedTries { answers, tasks, .. } = tries;
+    let mut state = HostState { run, answers, tasks, keys, programs: room.programs() };
     // A lesson always builds its own world.
     let mut text = if lesson.is_playground { state.encode(room).ok() } else { None };
     if text.is_none() {
@@ -119,8 +124,13 @@ pub(super) fn encode_lesson(player: &Player, lesson: &Lesson, room: &StateRoom) 
 /// Returns the state of a run that has no lesson or playground, or the limit that it exceeds.
 pub(super) fn encode_run(player: &Player, room: &StateRoom) -> Result<String, FormatError> {
     let run = player.save(Limits::LINK);
-    let state =
-        HostState { run, answers: Vec::new(), tasks: Vec::new(), programs: room.programs() };
+    let state = HostState {
+        run,
+        answers: Vec::new(),
+        tasks: Vec::new(),
+        keys: String::new(),
+        programs: room.programs(),
+    };
     state.encode(room).or_else(|_| HostState { programs: None, ..state }.encode(room))
 }
 
@@ -140,9 +150,10 @@ pub fn restore(shown: &Player, text: &str) -> Result<SessionSource, StateError> 
     let lesson = shown.playback().lesson_or_playground();
     if text.starts_with(progress::PREFIX) {
         let lesson = lesson.ok_or_else(|| StateError::OtherContent("a lesson".to_owned()))?;
-        return without_run(lesson, progress::decode(lesson, text).ok_or(FormatError::Damaged)?);
+        let (place, is_revised) = progress::decode(lesson, text).ok_or(FormatError::Damaged)?;
+        return if is_revised { Ok(revised(lesson, place)) } else { without_run(lesson, place) };
     }
-    let HostState { mut run, answers, tasks, .. } = HostState::decode(text)?;
+    let HostState { mut run, answers, tasks, keys, .. } = HostState::decode(text)?;
     let Some(place) = &mut run.place else {
         if lesson.is_some() || run.start.as_deref() != Some(shown.playback().start_topology()) {
             return Err(StateError::OtherContent("a link with custom clusters".to_owned()));
@@ -156,15 +167,23 @@ pub fn restore(shown: &Player, text: &str) -> Result<SessionSource, StateError> 
         return Err(StateError::OtherContent(format!("the lesson {:?}", page::name(&place.file))));
     };
     let has_other_questions = answers.len() != lesson.predictions().count();
+    let own_tries = SavedTries { answers, tasks, is_from_link: false };
+    let tries = place.record.first_tries.get_or_insert(own_tries).clone();
+    if let Some(revision) = Revision::since(&keys, lesson) {
+        return Ok(revised(lesson, revision.place(lesson, place, &tries)));
+    }
     if place.step >= lesson.steps.len() || has_other_questions {
         return Err(StateError::LessonChanged);
     }
-    place.record.first_tries.get_or_insert(SavedTries { answers, tasks, is_from_link: false });
     // Up to version 2.2, a run that had no room ended before its world began.
     if run.end.position == 0 {
         return without_run(lesson, Place { furthest: place.step, ..place.clone() });
     }
     Ok(SessionSource::Lesson(Arc::clone(lesson), LessonStart::Saved(run)))
+}
+
+fn revised(lesson: &Arc<Lesson>, place: Place) -> SessionSource {
+    SessionSource::Lesson(Arc::clone(lesson), LessonStart::Revised(place.into()))
 }
 
 fn without_run(lesson: &Arc<Lesson>, place: Place) -> Result<SessionSource, StateError> {

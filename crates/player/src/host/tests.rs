@@ -269,7 +269,7 @@ fn the_progress_alone_shows_a_finished_lesson_with_its_answers_and_score() {
         }
         embed.player.enter("nats pub -J orders.new mine");
         let end = embed.play_to_rest();
-        assert!(embed.get_progress().ends_with(&format!(".{progress}.Y")));
+        assert!(embed.get_progress().contains(&format!(".{progress}.Y.")));
         let mut later = Embed::for_lesson(&small_lesson());
         assert_eq!(later.set_state(&embed.get_progress()).unwrap()[1..], end);
         assert_eq!(later.player.panel().score, embed.player.panel().score);
@@ -282,6 +282,47 @@ fn the_progress_alone_shows_a_finished_lesson_with_its_answers_and_score() {
     }
     for wrong in ["p.", "p.1.1.0.Y", "p.x.1.0..", "p.0.9.0..", "p.1.0.0.."] {
         assert!(Embed::for_lesson(&small_lesson()).set_state(wrong).is_err(), "{wrong}");
+    }
+}
+
+#[test]
+fn the_place_and_the_answers_stay_with_their_steps_and_questions() {
+    let step_with = |name: &str| {
+        format!(
+            "## {name}\n\n```ask\n{name}?\n- [x] 0\n- [ ] 1\nanswer: stream ORDERS messages\n```\n\n"
+        )
+    };
+    let lesson_of = |names: &str| {
+        let steps: String = names.split(' ').map(step_with).collect();
+        parse_lesson(&format!("{}{steps}", LESSON.split_once("## First").unwrap().0))
+    };
+    let mut embed = Embed::for_lesson(&lesson_of("Right Wrong Here Later"));
+    for command in [Choose(0, Some(0)), Next, Choose(0, Some(1)), Next] {
+        embed.act(command);
+    }
+    let (right, wrong) = (Some(true), Some(false));
+    for (names, step, tries) in [
+        ("New Right Wrong Here Later", 3, vec![None, right, wrong, None, None]),
+        ("Wrong Right Here Later", 2, vec![wrong, right, None, None]),
+        ("Wrong Here Later", 1, vec![wrong, None, None]),
+        ("Right Wrong Later", 2, vec![right, wrong, None]),
+        ("New Right Reworded Here", 3, vec![None, right, wrong, None]),
+    ] {
+        let lesson = lesson_of(names);
+        for state in [embed.get_state(), embed.get_progress()] {
+            let mut later = Embed::for_lesson(&lesson);
+            later.set_state(&state).unwrap();
+            let playback = later.player.playback();
+            assert_eq!(playback.own_first_tries().save(&lesson).answers, tries, "{names}");
+            let play = playback.playthrough().unwrap();
+            let chosen = play.saved_choices().into_iter().map(|it| Some(it?.index == 0));
+            assert_eq!(
+                chosen.flatten().collect::<Vec<_>>(),
+                tries.iter().flatten().copied().collect::<Vec<_>>()
+            );
+            assert_eq!(play.step(), step, "{names}");
+            assert!(later.player.view_model().notice.unwrap().contains("has changed"), "{names}");
+        }
     }
 }
 
@@ -365,7 +406,12 @@ fn a_state_of_something_else_is_refused() {
     assert!(lesson.set_state(&of_lesson[..40]).unwrap_err().contains("damaged"));
     let mut shorter = Lesson::clone(&small_lesson());
     shorter.steps.remove(0);
-    let why = Embed::for_lesson(&Arc::new(shorter)).set_state(&of_lesson).unwrap_err();
+    // Version 2.2 wrote no keys, by which the remaining step could be found.
+    let limits = windtunnel_lesson::limits::Limits::HOST_STATE;
+    let mut old: serde_json::Value = saved_run::from_text(&of_lesson, limits).unwrap();
+    old.as_object_mut().unwrap().remove("keys").unwrap();
+    let old = saved_run::to_text(&old, limits).unwrap();
+    let why = Embed::for_lesson(&Arc::new(shorter)).set_state(&old).unwrap_err();
     assert_contains(&why, "changed");
 }
 

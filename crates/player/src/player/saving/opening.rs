@@ -45,6 +45,9 @@ const OTHER_PLAYGROUND_NOTICE: &str = "This run is from an earlier version of th
 /// The notice if the learner's actions no longer lead through a lesson.
 const ACTIONS_LOST_NOTICE: &str = "Your earlier run of this lesson cannot be repeated. You are at the same \
      step, but without your own changes.";
+/// The notice if the author has added, removed or moved steps, questions or tasks.
+const REVISED_NOTICE: &str = "This lesson has changed since your last visit. Your answers to the questions \
+     that remain are kept, but not your own changes to the simulation.";
 /// The notice if the user has stopped the opening before its end.
 const STOPPED_NOTICE: &str =
     "You stopped the restore, so this is only part of the run. Reload to restore all of it.";
@@ -225,9 +228,10 @@ impl Opener<'_> {
                 };
                 opener.replay_in(world, &run).await
             }
-            LessonStart::Step(_) | LessonStart::Place(_) | LessonStart::Saved(_) => {
-                opener.player(playground.build_world(self.meter).await?)
-            }
+            LessonStart::Step(_)
+            | LessonStart::Place(_)
+            | LessonStart::Revised(_)
+            | LessonStart::Saved(_) => opener.player(playground.build_world(self.meter).await?),
         };
         let start = player.playback.start_topology();
         let has_app = |name: &str| start.clients.iter().any(|it| it.name == name);
@@ -347,14 +351,14 @@ impl Opener<'_> {
             LessonStart::Saved(run) => {
                 LessonStart::Saved(run.starting_in(&world, self.meter).await.into_owned())
             }
-            LessonStart::Link(_) | LessonStart::Step(_) | LessonStart::Place(_) => start,
+            other => other,
         };
         let mut player = match start {
             LessonStart::Step(step) => self.open_at_step(new_player(), step).await,
-            LessonStart::Place(place) => {
-                let event = last_event(&lesson, &place);
-                let mut player = self.open_after_event(new_player(), place.furthest, event).await;
-                self.restore_record(&mut player, &place, &find_choices(&lesson, &place)).await;
+            LessonStart::Place(place) => self.open_at_place(new_player(), &lesson, &place).await,
+            LessonStart::Revised(place) => {
+                let mut player = self.open_at_place(new_player(), &lesson, &place).await;
+                player.notice = Some(Notice::Text(REVISED_NOTICE.to_owned()));
                 player
             }
             LessonStart::Link(run) => match &run.place {
@@ -384,6 +388,18 @@ impl Opener<'_> {
 
     async fn open_at_step(self, player: Box<Player>, step: usize) -> Box<Player> {
         self.open_after_event(player, step, LessonEvent::Entered(step)).await
+    }
+
+    async fn open_at_place(
+        self,
+        player: Box<Player>,
+        lesson: &Lesson,
+        place: &Place,
+    ) -> Box<Player> {
+        let mut player =
+            self.open_after_event(player, place.furthest, last_event(lesson, place)).await;
+        self.restore_record(&mut player, place, &find_choices(lesson, place)).await;
+        player
     }
 
     /// Goes to the moment after an event of a step, in the world of the reference run.

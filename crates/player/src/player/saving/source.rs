@@ -39,6 +39,8 @@ pub enum LessonStart {
     Step(usize),
     /// The learner's place and record without their run, in the lesson's own world.
     Place(Box<Place>),
+    /// The same, in a lesson whose steps, questions or tasks have moved since. The learner hears of that.
+    Revised(Box<Place>),
     /// The place of a share link. If the lesson has changed since, the run is put beside it.
     Link(SavedRun),
     /// The place where the learner left it. A world that cannot be reproduced is replaced by the lesson's
