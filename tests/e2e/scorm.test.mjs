@@ -140,8 +140,8 @@ test("a package of 2.2 is revised in another browser, and each result stays with
   await page.getByText("Lessons included").click();
   await page.getByLabel("Added (your draft)").check();
   await button(page, "Remove: Mirror").click();
-  await button(page, "Up: Added").press("Enter");
-  await expect(button(page, "Up: Added")).toBeFocused();
+  await button(page, "Up: Added (new in this package)").press("Enter");
+  await expect(button(page, "Up: Added (new in this package)")).toBeFocused();
   await page.keyboard.press("Enter");
   await button(page, "Down: My first lesson").click();
   await button(page, "Restore").click();

@@ -112,15 +112,24 @@ impl DraftStore {
         self.switch(what, |drafts| drafts.create(text));
     }
 
-    /// Stores the text in the editor, so that a package finds it again.
-    pub(super) fn keep_open(self) {
-        self.change(TabDrafts::keep_open);
-        self.leave_link();
+    /// See [`TabDrafts::identify`].
+    pub(super) fn identify(self, ids: &[DraftId]) {
+        self.change(|drafts| drafts.identify(ids));
     }
 
-    /// Adds those of a package's lessons whose identities no draft has. The editor keeps its text.
-    pub(super) fn add_missing(self, texts: &[String]) {
-        self.change(|drafts| drafts.add_missing(texts));
+    /// Stores drafts, so that a package finds them again.
+    pub(super) fn mark_published(self, ids: &[DraftId]) {
+        self.change(|drafts| drafts.mark_published(ids));
+        if ids.contains(&untrack(|| self.open_id())) {
+            self.leave_link();
+        }
+    }
+
+    /// See [`TabDrafts::add_published`].
+    pub(super) fn add_published(self, texts: &[String]) -> Vec<String> {
+        let mut edited = Vec::new();
+        self.change(|drafts| edited = drafts.add_published(texts));
+        edited
     }
 
     /// Makes a change that puts another draft into the editor, and says so.

@@ -210,8 +210,13 @@ impl FormState {
         match read {
             Err(why) => self.note.set(format!("{} was not opened: {why}.", file.name())),
             Ok(ReplacedPackage { package, texts }) => {
-                self.note.set(format!("Opened {}.", file.name()));
-                self.store.add_missing(&texts);
+                let mut note = format!("Opened {}.", file.name());
+                for title in self.store.add_published(&texts) {
+                    note += &format!(
+                        " “{title}” keeps your unpublished edits. The zip's version is an earlier draft."
+                    );
+                }
+                self.note.set(note);
                 self.remember(&package.identifier, Some(package.clone()));
                 self.start_from(Some(&package));
             }
@@ -242,7 +247,18 @@ impl FormState {
                     let mut newer = drafts.iter().take_while(|other| other.id != id);
                     let is_outdated =
                         newer.any(|it| identity::id(&it.text) == identity::id(&draft.text));
-                    let remark = if is_outdated { " (a later draft has the same id)" } else { "" };
+                    let file = identity::file(&draft.text);
+                    let replaced = &form.read().replaced;
+                    let remark = if is_outdated {
+                        " (a later draft has the same id)"
+                    } else if replaced
+                        .as_ref()
+                        .is_some_and(|it| it.lessons.iter().all(|it| it.file != file))
+                    {
+                        " (new in this package)"
+                    } else {
+                        ""
+                    };
                     format!("{}{remark}", lesson_editor::title(&draft.text))
                 }
                 Choice::BuiltIn(_) => packed_title.clone(),
@@ -337,8 +353,15 @@ impl FormState {
 
     /// Checks the lessons, remembers the package, and returns its contents. Fails with a sentence.
     async fn publish(self) -> Result<Zip, String> {
-        let (form, drafts, others) =
-            untrack(|| (self.form.get(), self.store.all(), self.choice.packages.get()));
+        let form = self.form.get_untracked();
+        let mut chosen = Vec::new();
+        for (choice, _) in &form.lessons {
+            if let Choice::Draft(id) = choice {
+                chosen.push(*id);
+            }
+        }
+        self.store.identify(&chosen);
+        let (drafts, others) = untrack(|| (self.store.all(), self.choice.packages.get()));
         let units = review_lessons(&form, &drafts).await?;
         let package = describe(&form, &units, &others)?;
         let is_open = || !self.note.is_disposed();
@@ -355,10 +378,10 @@ impl FormState {
         if !is_open() {
             return Err("Stopped.".to_owned());
         }
-        let open = Choice::Draft(untrack(|| self.store.open_id()));
-        if form.lessons.iter().any(|(choice, _)| *choice == open) {
-            self.store.keep_open();
-        }
+        // A draft that was edited while its solutions ran is not the one in the zip.
+        let now = untrack(|| self.store.all());
+        chosen.retain(|id| drafts.iter().any(|it| it.id == *id && now.contains(it)));
+        self.store.mark_published(&chosen);
         self.note.set(String::new());
         self.remember(&package.identifier, Some(package.clone()));
         self.choice.form.set(Some(Form { replaced: Some(package), ..form }));

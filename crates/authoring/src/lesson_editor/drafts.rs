@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 use windtunnel_lesson::{TEMPLATE, identity, playground};
 
-use super::{as_figure, with_id};
+use super::{as_figure, is_figure, title, with_id};
 
 /// The bytes that an edit can always remove without leaving an earlier draft.
 const MAX_SMALL_EDIT_BYTES: usize = 100;
@@ -23,11 +23,14 @@ pub struct Draft {
     /// True if a package has it, whose next version needs it even if it is an unchanged template.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_packed: bool,
+    /// True if it has not been edited since it was packed, or taken from a package.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_published: bool,
 }
 
 impl Draft {
     const fn new(id: DraftId, text: String) -> Self {
-        Self { id, text, is_packed: false }
+        Self { id, text, is_packed: false, is_published: false }
     }
 
     /// Returns whether the text is worth keeping: it is packed, or neither empty nor an unchanged template.
@@ -64,6 +67,8 @@ struct StoredDraft {
     wants_figure: Option<bool>,
     #[serde(default)]
     is_packed: bool,
+    #[serde(default)]
+    is_published: bool,
 }
 
 impl StoredDraft {
@@ -73,7 +78,7 @@ impl StoredDraft {
             Some(true) => with_id(&self.text),
             Some(false) => with_id(&as_figure(&self.text, false)),
         };
-        Draft { id: self.id, text, is_packed: self.is_packed }
+        Draft { id: self.id, text, is_packed: self.is_packed, is_published: self.is_published }
     }
 }
 
@@ -104,6 +109,7 @@ impl Drafts {
                 wants_figure: Some(text != playground::TEMPLATE),
                 text,
                 is_packed: false,
+                is_published: false,
             }
             .migrate()
         };
@@ -174,33 +180,96 @@ impl TabDrafts {
     /// Opens a text as a new draft, and keeps the one before. The lesson keeps its identity.
     pub fn create(&mut self, text: &str) {
         let id = self.new_id();
-        self.set_open(Draft::new(id, with_id(&normalize(text))));
+        self.set_open(Draft::new(id, self.identified(&normalize(text))));
     }
 
-    /// Adds lessons and playgrounds as earlier drafts, except those whose identities a draft already has.
-    pub fn add_missing(&mut self, texts: &[String]) {
-        let drafts = self.to_store().all;
-        let known: Vec<_> = drafts
-            .iter()
-            .filter(|draft| draft.is_work())
-            .map(|draft| identity::id(&draft.text))
-            .collect();
-        for text in texts.iter().filter(|text| !known.contains(&identity::id(text))) {
-            let id = self.new_id();
-            self.unsaved.put_first(Draft {
-                id,
-                text: with_id(&as_figure(&normalize(text), false)),
-                is_packed: true,
-            });
+    /// Returns a text with an `id`. One that has none is a version of the draft with its title, if there is one.
+    fn identified(&self, text: &str) -> String {
+        if is_figure(text) || identity::value(text, "id").is_some() {
+            return text.to_owned();
         }
+        let drafts = self.to_store().all;
+        let mut namesakes =
+            drafts.iter().filter(|it| it.is_work() && title(&it.text) == title(text));
+        match namesakes.find_map(|draft| identity::value(&draft.text, "id")) {
+            Some(id) => identity::with_value(text, "id", Some(id)),
+            None => with_id(text),
+        }
+    }
+
+    /// Makes the lessons of a package's zip the latest drafts of their identities, and keeps the texts that
+    /// they replace. A draft with unpublished edits stays the latest; returns the titles of those.
+    pub fn add_published(&mut self, texts: &[String]) -> Vec<String> {
+        let mut edited = Vec::new();
+        for text in texts {
+            let text = with_id(&as_figure(&normalize(text), false));
+            let is_version =
+                |it: &Draft| it.is_work() && identity::id(&it.text) == identity::id(&text);
+            let mut versions = self.to_store().all;
+            versions.retain(is_version);
+            let packed = Draft { id: self.new_id(), text, is_packed: true, is_published: true };
+            let is_known = versions.iter().any(|it| it.text == packed.text);
+            match versions.into_iter().next() {
+                None => self.put(packed),
+                Some(latest) if latest.text == packed.text => {
+                    self.put(Draft { id: latest.id, ..packed })
+                }
+                Some(latest) if latest.is_published => {
+                    self.put(Draft { id: packed.id, ..latest });
+                    self.put(Draft { id: latest.id, ..packed });
+                }
+                Some(latest) => {
+                    edited.push(title(&latest.text).to_owned());
+                    if !is_known {
+                        self.put(packed);
+                    }
+                    self.put(latest);
+                }
+            }
+        }
+        self.put_open_first();
+        edited
+    }
+
+    /// Writes an `id` into those of some drafts that have none, so that their titles may change once they are
+    /// published.
+    pub fn identify(&mut self, ids: &[DraftId]) {
+        for draft in self.with_ids(ids) {
+            let text = self.identified(&draft.text);
+            if text != draft.text {
+                self.put(Draft { text, ..draft });
+            }
+        }
+        self.put_open_first();
+    }
+
+    /// Stores drafts because they are published, also one that has come with the address or is a template.
+    pub fn mark_published(&mut self, ids: &[DraftId]) {
+        for draft in self.with_ids(ids) {
+            self.put(Draft { is_packed: true, is_published: true, ..draft });
+        }
+        self.is_linked &= !ids.contains(&self.open.id);
+        self.put_open_first();
+    }
+
+    /// Returns the drafts with these IDs, the oldest first.
+    fn with_ids(&self, ids: &[DraftId]) -> Vec<Draft> {
+        let all = self.earlier().into_iter().rev().chain([self.open.clone()]);
+        all.filter(|draft| ids.contains(&draft.id)).collect()
+    }
+
+    /// Adds or replaces a draft, without opening it.
+    fn put(&mut self, draft: Draft) {
+        if draft.id == self.open.id {
+            self.open = draft.clone();
+        }
+        self.unsaved.put_first(draft);
+    }
+
+    fn put_open_first(&mut self) {
         if !self.is_linked {
             self.unsaved.put_first(self.open.clone());
         }
-    }
-
-    /// Stores the open draft, also if it has come with the address or is a template, because it is published.
-    pub fn keep_open(&mut self) {
-        self.set_open(Draft { is_packed: true, ..self.open.clone() });
     }
 
     /// Makes the open draft another lesson, to which no result belongs yet.
@@ -225,7 +294,7 @@ impl TabDrafts {
             let id = self.new_id();
             self.unsaved.put_first(Draft { id, ..self.open.clone() });
         }
-        self.set_open(Draft { text: normalize(text), ..self.open });
+        self.set_open(Draft { text: normalize(text), is_published: false, ..self.open });
     }
 
     /// Chooses whether the open playground is shown as a figure.
@@ -235,10 +304,8 @@ impl TabDrafts {
 
     /// Changes the open text on the editor's behalf, which does not make a linked text a draft.
     fn rewrite(&mut self, text: String) {
-        self.open.text = text;
-        if !self.is_linked {
-            self.unsaved.put_first(self.open.clone());
-        }
+        self.open = Draft { text, is_published: false, ..self.open };
+        self.put_open_first();
     }
 
     /// Deletes an earlier draft.
@@ -322,7 +389,6 @@ fn normalize(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lesson_editor::is_figure;
 
     /// Returns the list that version 2.1 stored for these texts.
     fn stored(latest: &str, earlier: &[&str]) -> Drafts {
@@ -390,6 +456,32 @@ mod tests {
         assert_eq!(identity::id(&other.open().text), identity::id(&tab.open().text));
         other.renew_lesson_id();
         assert_ne!(identity::id(&other.open().text), identity::id(&tab.open().text));
+    }
+
+    #[test]
+    fn a_zip_replaces_a_published_draft_but_not_an_edited_one_and_no_text_is_lost() {
+        let version = |title| identity::with_value(&with_id(TEMPLATE), "title", Some(title));
+        let mut tab = TabDrafts::new(Drafts::default(), 1);
+        tab.create(&version("One"));
+        tab.mark_published(&[tab.open().id]);
+        assert!(tab.add_published(&[version("Two")]).is_empty());
+        assert_eq!(tab.open().text, version("Two"));
+        tab.edit(&version("Edited"));
+        assert_eq!(tab.add_published(&[version("Three")]), ["Edited"]);
+        assert_eq!(tab.open().text, version("Edited"));
+        assert_eq!(texts(&tab.earlier()), [version("Three"), version("One")]);
+    }
+
+    #[test]
+    fn a_text_without_an_id_gets_that_of_its_title_or_of_the_draft_with_its_title() {
+        let titled = |title| identity::with_value(TEMPLATE, "title", Some(title));
+        let mut tab = TabDrafts::new(Drafts::default(), 1);
+        tab.edit(&titled("Typed"));
+        tab.identify(&[tab.open().id]);
+        assert_eq!(identity::value(&tab.open().text, "id"), Some("typed"));
+        tab.create(&identity::with_value(&titled("Pasted"), "id", Some("first")));
+        tab.create(&format!("{}More.", titled("Pasted")));
+        assert_eq!(identity::value(&tab.open().text, "id"), Some("first"));
     }
 
     #[test]
