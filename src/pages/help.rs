@@ -2,6 +2,8 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlTemplateElement;
 
 use windtunnel_lesson::page;
 
@@ -16,21 +18,22 @@ pub(crate) fn HelpDialog(
     #[prop(optional)]
     characters: Option<RwSignal<bool>>,
 ) -> impl IntoView {
-    // The site writes the beginning of docs/simplified.md into the page's HTML. It is moved into the dialog.
+    // The site writes the beginning of docs/simplified.md into the page's HTML. It is copied into the dialog.
     let container = NodeRef::<Div>::new();
     Effect::new(move |_| {
-        if let Some((container, list)) =
-            container.get().zip(document().get_element_by_id("simplified"))
+        if let Some(container) = container.get()
+            && let Some(template) = document().get_element_by_id("simplified")
+            && let Some(template) = template.dyn_ref::<HtmlTemplateElement>()
+            && let Ok(text) = document().import_node_with_deep(&template.content(), true)
         {
-            let _ = container.append_child(&list);
-            let _ = list.remove_attribute("hidden");
+            let _ = container.append_child(&text);
         }
     });
     let title = if characters.is_some() { "Keys" } else { "What is simplified" };
     view! {
         <Dialog open id="help-title" title class="help">
             {characters.map(keys)}
-            <div node_ref=container></div>
+            <div class="help__text" node_ref=container></div>
             <p>
                 "The "<a href=page::for_guide("glossary") target="_blank">"glossary"</a>
                 " explains JetStream terms and the symbols on the stage."

@@ -10,7 +10,7 @@ use crate::{guides, markdown};
 /// The first heading of the guide whose section is too detailed for the help.
 const FIRST_DETAILED_HEADING: &str = "\n## Network and clusters\n";
 
-/// Returns the hidden element that the page moves into the help.
+/// Returns the template of the help. In a hidden element, its link would come before the page's skip link.
 pub(crate) fn simplified() -> Result<String> {
     let guide = &guides::SIMPLIFIED;
     let (_title, text) = guide.text.split_once('\n').unwrap_or_default();
@@ -19,7 +19,7 @@ pub(crate) fn simplified() -> Result<String> {
         .with_context(|| format!("docs/simplified.md has no heading {FIRST_DETAILED_HEADING:?}"))?;
     let text = markdown::to_html(markdown::parse(text, guides::address).into_iter().map(in_dialog));
     let element = html! {
-        div #simplified .help__text hidden {
+        template #simplified {
             (Html::from_already_escaped(text))
             p {
                 a href=(page::for_guide(guide.name)) target="_blank" { "All known differences" }
