@@ -134,7 +134,10 @@ impl ShareLink {
         let contents = if run.has_only_code { ONLY_CODE } else { if_complete };
         let (address, description) = match run.shareable() {
             Ok(text) => {
-                let description = format!("{contents} {NO_SERVER} {NO_CONSOLE} {omissions}");
+                let has_score =
+                    run.place.as_ref().is_some_and(|it| it.record.first_tries.is_some());
+                let score = if has_score { " It has your answers and your score." } else { "" };
+                let description = format!("{contents}{score} {NO_SERVER} {NO_CONSOLE} {omissions}");
                 (Some(format!("{before_run}{text}")), description.trim_end().to_owned())
             }
             Err(why) => (None, why),

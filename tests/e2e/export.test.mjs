@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { accessibilityFindings } from "./support/accessibility.mjs";
+import { authored } from "./support/course.mjs";
 import { expect, test } from "./support/fixtures.mjs";
 import { button, enter, open, openTab, output, visit } from "./support/page.mjs";
 import { started } from "./support/wait.mjs";
@@ -59,9 +60,8 @@ test("a design is exported, opens in the editor, and comes back by its script", 
     const link = dialog.getByRole("link", { name: "Open the design in the editor" });
     const [editor] = await Promise.all([context.waitForEvent("page"), link.click()]);
     await expect(editor.getByRole("heading", { name: "Write a playground" })).toBeVisible();
-    await expect(editor.getByRole("textbox", { name: /in Markdown/ })).toHaveValue(
-      files["nats-design/playground.md"],
-    );
+    const text = editor.getByRole("textbox", { name: /in Markdown/ });
+    await expect.poll(() => authored(text)).toBe(files["nats-design/playground.md"]);
     await editor.close();
   });
 

@@ -382,7 +382,8 @@ test("an author writes a playground with a slider for a limit, and has errors by
       "```",
     ].join("\n");
   await editor.fill(front + block("--max-messages"));
-  await expect(button(page, /^Error in line 20: .*--max-msgs/)).toBeVisible();
+  const line = front.split("\n").length + 5;
+  await expect(button(page, new RegExp(`^Error in line ${line}: .*--max-msgs`))).toBeVisible();
   await editor.fill(front + block("--max-msgs"));
   const preview = page.frameLocator("iframe");
   await slider(preview, "Limit").fill("0");

@@ -161,16 +161,20 @@ test("a lesson in the HTML keeps its step and its tick through a rewording, and 
   const show = async (html) => {
     pages["/"] = html;
     await page.goto(origin);
-    const frame = await frameOf(page);
+    return frameOf(page);
+  };
+  const begin = async (html) => {
+    const frame = await show(html);
     await start(frame);
     return frame;
   };
   const tick = page.getByText("✓ Lesson completed");
 
-  await learn(await show(first), { choice: 2 });
+  await learn(await begin(first), { choice: 2 });
   await expect(tick).toBeVisible();
-  await expect(heading(await show(other), "Store an order")).toBeVisible();
+  await expect(heading(await begin(other), "Store an order")).toBeVisible();
   await expect(tick).toBeHidden();
+  // With a saved step, it starts by itself.
   const frame = await show(reworded);
   await expect(heading(frame, "Boom")).toBeVisible();
   await expect(frame.getByTestId("score")).toContainText("1 of 1 question right");
