@@ -407,7 +407,7 @@ fn a_state_of_something_else_is_refused() {
     let mut shorter = Lesson::clone(&small_lesson());
     shorter.steps.remove(0);
     // Version 2.2 wrote no keys, by which the remaining step could be found.
-    let limits = windtunnel_lesson::limits::Limits::HOST_STATE;
+    let limits = Limits::HOST_STATE;
     let mut old: serde_json::Value = saved_run::from_text(&of_lesson, limits).unwrap();
     old.as_object_mut().unwrap().remove("keys").unwrap();
     let old = saved_run::to_text(&old, limits).unwrap();
