@@ -192,7 +192,8 @@ test("a package of 2.2 is revised in another browser, and each result stays with
 
   // Without room for any run, a finished lesson still has its answers, and a second try changes nothing.
   const withoutRuns = done.suspend_data.replace(/,\d+\.[\w-]+(?=\||$)/g, ",");
-  expect(withoutRuns.length).toBeLessThan(100);
+  expect(withoutRuns).not.toBe(done.suspend_data);
+  expect(withoutRuns, "each entry ends with an empty state").toMatch(/^3\|\d+\|\w+(\|[^|]*,)+$/);
   frame = await begin(page, sco, kept({ ...done, suspend_data: withoutRuns }));
   await expect(frame.getByTestId("score")).toContainText("0 of 1 question right");
   await expect(frame.getByTestId("beat")).toContainText("Not quite");
