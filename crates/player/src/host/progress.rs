@@ -46,10 +46,9 @@ pub(super) fn decode(lesson: &Lesson, text: &str) -> Option<(Place, bool)> {
     let (step, furthest, items) = (step.parse().ok()?, furthest.parse().ok()?, items.parse().ok()?);
     let [mut questions, mut tasks]: [Vec<Option<char>>; 2] =
         [questions, tasks].map(|marks| marks.chars().map(|it| (it != '-').then_some(it)).collect());
-    let mut place = Place { step, furthest, items, ..lesson.first_place() };
+    let place = Place { step, furthest, items, ..lesson.first_place() };
     let revision = keys.first().and_then(|keys| Revision::since(keys, lesson));
     if let Some(revision) = &revision {
-        place = revision.furthest(lesson, furthest, items);
         (questions, tasks) = (revision.questions(&questions), revision.tasks(&tasks));
     }
     let mut choices = Vec::new();
@@ -69,6 +68,9 @@ pub(super) fn decode(lesson: &Lesson, text: &str) -> Option<(Place, bool)> {
     let [answers, tasks] =
         [questions, tasks].map(|marks| marks.iter().map(|mark| Some((*mark)? == 'Y')).collect());
     let first_tries = Some(SavedTries { answers, tasks, is_from_link: false });
-    place.record = LearnerRecord { choices, first_tries, ..LearnerRecord::default() };
-    Some((place, revision.is_some()))
+    let record = LearnerRecord { choices, first_tries, ..LearnerRecord::default() };
+    Some(match revision {
+        Some(revision) => (revision.resume(lesson, &place, record), true),
+        None => (Place { record, ..place }, false),
+    })
 }

@@ -1,27 +1,55 @@
 //! Finds a learner's step, answers and tasks again after the author has added, removed or reordered some.
 //!
-//! A state has the keys of its lesson: `STEPS-QUESTIONS-TASKS`, with a short hash of each heading, question and
-//! task. One that was reworded has another key, and is recognised by its neighbours.
+//! A state has the keys of its lesson: `STEPS-QUESTIONS-TASKS`. A key is made of short hashes of several
+//! traits, such as a heading and a question, so that some of them still match after a rewording.
 
 use windtunnel_engine::kernel::Digest;
 use windtunnel_lesson::place::{LearnerRecord, Place, SavedTries};
 use windtunnel_lesson::{Lesson, prose};
 
-/// The hexadecimal digits of a key.
-const KEY_DIGITS: usize = 3;
+/// The hexadecimal digits of one trait.
+const TRAIT_DIGITS: usize = 2;
+/// The traits in the key of a step, of a question and of a task.
+const STEP_TRAITS: usize = 2;
+const QUESTION_TRAITS: usize = 4;
+const TASK_TRAITS: usize = 3;
+/// The traits that say something alone. The last one of a question does not: its choices may be yes and no.
+const TELLING_TRAITS: usize = 3;
 
 /// Returns the keys of a lesson's steps, questions and tasks.
 pub(super) fn keys(lesson: &Lesson) -> String {
-    let key = |text: &str| {
-        let mut digest = Digest::new(0);
+    let hash = |(seed, text): (u64, &str)| {
+        let mut digest = Digest::new(seed);
         digest.bytes(text.as_bytes());
-        format!("{:0KEY_DIGITS$x}", digest.value() >> (64 - 4 * KEY_DIGITS))
+        format!("{:0TRAIT_DIGITS$x}", digest.value() >> (64 - 4 * TRAIT_DIGITS))
     };
-    let steps: String = lesson.steps.iter().map(|step| key(&step.title)).collect();
-    let questions: String =
-        lesson.predictions().map(|(_, ask)| key(&prose::plain(&ask.question))).collect();
-    let tasks: String = lesson.goals().map(|(_, goal)| key(&prose::plain(&goal.task))).collect();
+    let key = |traits: &[&str]| (0..).zip(traits.iter().copied()).map(hash).collect::<String>();
+    let heading = |step: usize| lesson.steps.get(step).map_or("", |it| &it.title);
+    let steps: String = lesson.steps.iter().map(|step| key(&[&*step.title; STEP_TRAITS])).collect();
+    let mut questions = String::new();
+    for (id, ask) in lesson.predictions() {
+        let text = prose::plain(&ask.question);
+        let answer = match &ask.answer {
+            Some(query) => format!("{query} {}", ask.expected_choice().value),
+            None => text.clone(),
+        };
+        let mut choices: Vec<_> = ask.choices.iter().map(|it| prose::plain(&it.label)).collect();
+        choices.sort();
+        questions += &key(&[heading(id.step), &text, &answer, &choices.concat()]);
+    }
+    let mut tasks = String::new();
+    for (id, goal) in lesson.goals() {
+        let text = prose::plain(&goal.task);
+        let criteria = goal.tests.iter().flat_map(|test| &test.criteria).map(|it| &it.when);
+        let when: String = goal.when.iter().chain(criteria).map(|it| &*it.text).collect();
+        tasks += &key(&[heading(id.step), &text, if when.is_empty() { &text } else { &when }]);
+    }
     format!("{steps}-{questions}-{tasks}")
+}
+
+/// Returns for each trait whether two keys agree in it.
+fn agreements<'a>(a: &'a [u8], b: &'a [u8]) -> impl Iterator<Item = bool> + 'a {
+    a.chunks(TRAIT_DIGITS).zip(b.chunks(TRAIT_DIGITS)).map(|(a, b)| a == b)
 }
 
 /// The earlier index of each step, question or task of a lesson; none for a new one.
@@ -31,30 +59,32 @@ struct Alignment {
 }
 
 impl Alignment {
-    /// Pairs equal keys, and then the reworded ones between them. If a gap has grown or shrunk, nothing says
-    /// which is which, so it is paired only if `may_guess`.
-    fn new(old: &str, new: &str, may_guess: bool) -> Self {
-        let [old, new] = [old, new].map(|keys| keys.as_bytes().as_chunks::<KEY_DIGITS>().0);
+    /// Pairs the keys that agree in two traits or more, the best first. The others are paired only between
+    /// the same neighbours, and only if they agree in one trait or the caller `may_guess`.
+    fn new(old: &str, new: &str, traits: usize, may_guess: bool) -> Self {
+        let [old, new]: [Vec<&[u8]>; 2] =
+            [old, new].map(|keys| keys.as_bytes().chunks(traits * TRAIT_DIGITS).collect());
         let mut is_free = vec![true; old.len()];
-        let mut earlier = Vec::new();
-        for key in new {
-            let found = (0..old.len()).find(|&n| is_free[n] && old[n] == *key);
-            if let Some(n) = found {
-                is_free[n] = false;
+        let mut earlier = vec![None; new.len()];
+        for needed in (2..=traits).rev() {
+            for (slot, key) in earlier.iter_mut().zip(&new).filter(|(slot, _)| slot.is_none()) {
+                let fits = |n: usize| agreements(old[n], key).filter(|it| *it).count() >= needed;
+                *slot = (0..old.len()).find(|&n| is_free[n] && fits(n));
+                if let Some(n) = *slot {
+                    is_free[n] = false;
+                }
             }
-            earlier.push(found);
         }
         let mut next = 0;
-        for run in earlier.chunk_by_mut(|a, b| a.is_none() && b.is_none()) {
-            if let [Some(n)] = run {
-                next = *n + 1;
-                continue;
+        for (slot, key) in earlier.iter_mut().zip(&new) {
+            if slot.is_none() {
+                let mut gap = (next..old.len()).take_while(|&n| is_free[n]);
+                *slot = gap.find(|&n| {
+                    may_guess || agreements(old[n], key).take(TELLING_TRAITS).any(|it| it)
+                });
             }
-            let gap: Vec<usize> = (next..old.len()).take_while(|&n| is_free[n]).collect();
-            if may_guess || gap.len() == run.len() {
-                for (slot, n) in run.iter_mut().zip(gap) {
-                    *slot = Some(n);
-                }
+            if let Some(n) = *slot {
+                (is_free[n], next) = (false, n + 1);
             }
         }
         Self { earlier, earlier_count: old.len() }
@@ -88,9 +118,11 @@ impl Revision {
         let present_keys = keys(lesson);
         let mut lists = earlier_keys.split('-').zip(present_keys.split('-'));
         // A step close to the learner's is better than none, but a result must not go to another question.
-        let mut align =
-            |may_guess| lists.next().map(|(old, new)| Alignment::new(old, new, may_guess));
-        let (steps, questions, tasks) = (align(true)?, align(false)?, align(false)?);
+        let mut align = |traits, may_guess| {
+            lists.next().map(|(old, new)| Alignment::new(old, new, traits, may_guess))
+        };
+        let steps = align(STEP_TRAITS, true)?;
+        let (questions, tasks) = (align(QUESTION_TRAITS, false)?, align(TASK_TRAITS, false)?);
         if [&steps, &questions, &tasks].into_iter().all(Alignment::is_unchanged) {
             return None;
         }
@@ -107,9 +139,34 @@ impl Revision {
         self.tasks.reorder(values)
     }
 
-    /// Returns the present place of the learner's furthest step, with an empty record. If that step is gone,
-    /// the place is after the nearest earlier one.
-    pub(super) fn furthest(&self, lesson: &Lesson, furthest: usize, items: usize) -> Place {
+    /// Returns the place at which a learner goes on, with their record in its present order. One who had
+    /// not finished goes back to the first untried question or task, whose answer would otherwise be shown.
+    pub(super) fn resume(&self, lesson: &Lesson, saved: &Place, record: LearnerRecord) -> Place {
+        let items = if saved.step > saved.furthest { 0 } else { saved.items };
+        let furthest = saved.step.max(saved.furthest);
+        let mut place = self.find_step(lesson, furthest, items);
+        let tries = record.first_tries.clone().unwrap_or_default();
+        let questions = lesson
+            .predictions()
+            .map(|(id, _)| id.step)
+            .zip(&self.questions.earlier)
+            .zip(tries.answers);
+        let tasks = lesson.goals().map(|(id, _)| id.step).zip(&self.tasks.earlier).zip(tries.tasks);
+        let untried: Vec<_> =
+            questions.chain(tasks).filter(|it| it.1.is_none()).map(|it| it.0).collect();
+        let has_finished = furthest.saturating_add(1) >= self.steps.earlier_count
+            && untried.iter().all(|(_, earlier)| earlier.is_none());
+        if !has_finished
+            && let Some(step) = untried.iter().map(|(step, _)| *step).min()
+            && step <= place.furthest
+        {
+            (place.step, place.furthest, place.items) = (step, step, 0);
+        }
+        Place { record, ..place }
+    }
+
+    /// Returns the present place of a step. If that is gone, the place is after the nearest earlier one.
+    fn find_step(&self, lesson: &Lesson, furthest: usize, items: usize) -> Place {
         let at = |step, items| Place { step, furthest: step, items, ..lesson.first_place() };
         if let Some(step) = self.steps.present_index(furthest) {
             return at(step, items);
@@ -130,8 +187,7 @@ impl Revision {
             first_tries: Some(SavedTries { answers, tasks, is_from_link: tries.is_from_link }),
             ..LearnerRecord::default()
         };
-        let items = if saved.step > saved.furthest { 0 } else { saved.items };
-        Place { record, ..self.furthest(lesson, saved.step.max(saved.furthest), items) }
+        self.resume(lesson, saved, record)
     }
 }
 
@@ -139,28 +195,28 @@ impl Revision {
 mod tests {
     use super::*;
 
-    /// Aligns keys that are given as one letter each, and returns the earlier indices, or `.` for none.
+    /// Aligns keys of three traits, each given as a letter. Returns the earlier indices, or `.` for none.
     fn align(old: &str, new: &str, may_guess: bool) -> String {
-        let [old, new] =
-            [old, new].map(|keys| keys.chars().flat_map(|it| [it; KEY_DIGITS]).collect::<String>());
-        let earlier = Alignment::new(&old, &new, may_guess).earlier;
+        let [old, new]: [String; 2] = [old, new]
+            .map(|keys| keys.replace(' ', "").chars().flat_map(|it| [it; TRAIT_DIGITS]).collect());
+        let earlier = Alignment::new(&old, &new, 3, may_guess).earlier;
         earlier.iter().map(|it| it.map_or(".".to_owned(), |n| n.to_string())).collect()
     }
 
     #[test]
-    fn a_key_is_found_wherever_it_is_and_a_reworded_one_by_its_neighbours() {
+    fn a_key_is_found_by_its_traits_and_a_replaced_one_is_not() {
         for (old, new, expected) in [
-            ("abc", "xabc", ".012"),
-            ("abc", "cab", "201"),
-            ("abc", "ac", "02"),
-            ("abc", "xyz", "012"),
-            ("abc", "nabx", ".012"),
-            ("aab", "baa", "201"),
-            ("abc", "axyc", "0..2"),
-            ("", "a", "."),
+            ("aaa bbb ccc", "xxx aaa bbb ccc", ".012"),
+            ("aaa bbb ccc", "ccc aaa bbb", "201"),
+            ("aaa bbb ccc", "aaa ccc", "02"),
+            ("aaa bbb ccc", "xxa yyb zzc", "012"),
+            ("aaa bbb ccc", "aaa xxx yyb ccc", "0.12"),
+            ("aaa bbb ccc", "xxx yyy ccc", "..2"),
+            ("aqq bqq", "bqq aqq", "10"),
+            ("", "aaa", "."),
         ] {
             assert_eq!(align(old, new, false), expected, "{old} to {new}");
         }
-        assert_eq!(align("abc", "axyc", true), "01.2");
+        assert_eq!(align("aaa bbb ccc", "aaa xxx yyy ccc", true), "01.2");
     }
 }

@@ -287,26 +287,40 @@ fn the_progress_alone_shows_a_finished_lesson_with_its_answers_and_score() {
 
 #[test]
 fn the_place_and_the_answers_stay_with_their_steps_and_questions() {
+    // Each step has a question of its own, whose first choice is right.
     let step_with = |name: &str| {
+        let attribute = match name {
+            "Right" => "messages",
+            "Wrong" | "Reworded" => "last",
+            "Here" => "consumers",
+            "Later" => "bytes",
+            _ => "first",
+        };
         format!(
-            "## {name}\n\n```ask\n{name}?\n- [x] 0\n- [ ] 1\nanswer: stream ORDERS messages\n```\n\n"
+            "## {name}\n\n```ask\n{name}?\n- [x] 0\n- [ ] 1\nanswer: stream ORDERS {attribute}\n```\n\n"
         )
     };
     let lesson_of = |names: &str| {
         let steps: String = names.split(' ').map(step_with).collect();
         parse_lesson(&format!("{}{steps}", LESSON.split_once("## First").unwrap().0))
     };
-    let mut embed = Embed::for_lesson(&lesson_of("Right Wrong Here Later"));
-    for command in [Choose(0, Some(0)), Next, Choose(0, Some(1)), Next] {
-        embed.act(command);
-    }
+    let learner = |names| {
+        let mut embed = Embed::for_lesson(&lesson_of(names));
+        for command in [Choose(0, Some(0)), Next, Choose(0, Some(1)), Next] {
+            embed.act(command);
+        }
+        embed
+    };
+    let (halfway, finished) = (learner("Right Wrong Here Later"), learner("Right Wrong"));
     let (right, wrong) = (Some(true), Some(false));
-    for (names, step, tries) in [
-        ("New Right Wrong Here Later", 3, vec![None, right, wrong, None, None]),
-        ("Wrong Right Here Later", 2, vec![wrong, right, None, None]),
-        ("Wrong Here Later", 1, vec![wrong, None, None]),
-        ("Right Wrong Later", 2, vec![right, wrong, None]),
-        ("New Right Reworded Here", 3, vec![None, right, wrong, None]),
+    for (embed, names, step, tries) in [
+        (&halfway, "New Right Wrong Here Later", 0, vec![None, right, wrong, None, None]),
+        (&halfway, "Wrong Right Here Later", 2, vec![wrong, right, None, None]),
+        (&halfway, "Wrong Here Later", 1, vec![wrong, None, None]),
+        (&halfway, "Right Wrong Later", 2, vec![right, wrong, None]),
+        (&halfway, "Right Reworded Here New", 2, vec![right, wrong, None, None]),
+        (&halfway, "Right New Here Later", 1, vec![right, None, None, None]),
+        (&finished, "New Right Wrong", 2, vec![None, right, wrong]),
     ] {
         let lesson = lesson_of(names);
         for state in [embed.get_state(), embed.get_progress()] {
@@ -315,12 +329,9 @@ fn the_place_and_the_answers_stay_with_their_steps_and_questions() {
             let playback = later.player.playback();
             assert_eq!(playback.own_first_tries().save(&lesson).answers, tries, "{names}");
             let play = playback.playthrough().unwrap();
-            let chosen = play.saved_choices().into_iter().map(|it| Some(it?.index == 0));
-            assert_eq!(
-                chosen.flatten().collect::<Vec<_>>(),
-                tries.iter().flatten().copied().collect::<Vec<_>>()
-            );
             assert_eq!(play.step(), step, "{names}");
+            let shown = play.saved_choices().into_iter().map(|it| Some(it?.index == 0));
+            assert!(shown.take(step).eq(tries.iter().copied().take(step)), "{names}");
             assert!(later.player.view_model().notice.unwrap().contains("has changed"), "{names}");
         }
     }
