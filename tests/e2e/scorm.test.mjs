@@ -165,6 +165,24 @@ test("a package of 2.2 is revised in another browser, and each result stays with
     await page.getByLabel("Copy (your draft)").check();
     await button(page, "Download the zip").click();
     await expect(page.getByText("“Reworded” and “Copy” have the same id")).toBeVisible();
+    await page.getByLabel("Copy (your draft)").uncheck();
+    await button(page, "Download the zip").click();
+    await expect(page.getByText("Your later draft “Copy” has the id of “Reworded”")).toBeVisible();
+  });
+
+  await test.step("a revised file takes the place of its lesson", async () => {
+    const text = `${(await draft.inputValue()).replace("Copy", "Reworded")}\nA new last line.\n`;
+    await page
+      .getByLabel("Open a file")
+      .setInputFiles({ name: "a.md", mimeType: "", buffer: Buffer.from(text) });
+    await expect(page.getByLabel("Reworded (your draft)")).toBeChecked();
+    await expect(page.getByLabel("Reworded (an earlier draft)")).toHaveCount(0);
+    await downloadInto(page, join(folder, "again"));
+    const pages = readdirSync(join(folder, "again"), { recursive: true }).filter((it) =>
+      it.endsWith(".html"),
+    );
+    const texts = pages.map((name) => readFileSync(join(folder, "again", name), "utf8"));
+    expect(texts.filter((it) => it.includes("A new last line."))).toHaveLength(1);
   });
 
   // The learner has finished the first of three lessons, and is in the second.

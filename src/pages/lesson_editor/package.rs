@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use windtunnel_authoring::lesson_editor::{self, Draft};
+use windtunnel_authoring::lesson_editor::{self, Draft, DraftId};
 use windtunnel_lesson::third_party::{Audience, Review};
 use windtunnel_lesson::{identity, playground};
 use windtunnel_scorm::{FILE_LIST, Package, ReplacedPackage, Reporting, Unit, plan};
@@ -54,9 +54,14 @@ pub(in crate::pages) fn PackageForm(
     let form = Memo::new(move |_| {
         let drafts = store.all();
         if let Some(mut form) = choice.form.get() {
-            form.lessons.retain(|(choice, _)| match choice {
-                Choice::Draft(id) => drafts.iter().any(|draft| draft.id == *id),
-                Choice::BuiltIn(_) | Choice::Missing(_) => true,
+            // A revised text that was opened or pasted takes the place of the one before.
+            form.lessons.retain_mut(|(choice, _)| {
+                let Choice::Draft(id) = choice else { return true };
+                let Some(chosen) = drafts.iter().find(|draft| draft.id == *id) else {
+                    return false;
+                };
+                *id = drafts.iter().find(|draft| draft.is_version_of(chosen)).unwrap_or(chosen).id;
+                true
             });
             return form;
         }
@@ -167,7 +172,10 @@ impl FormState {
             }
         };
         let explanation = move || match current.get() {
-            Some(_) => "Upload the zip in place of this package, and learners keep their results.",
+            Some(_) => {
+                "Upload the zip in place of this package, and learners keep their results in the lessons that \
+                 stay."
+            }
             None => {
                 "If learners already use a package, open its zip first, so that they keep their results."
             }
@@ -213,7 +221,8 @@ impl FormState {
                 let mut note = format!("Opened {}.", file.name());
                 for title in self.store.add_published(&texts) {
                     note += &format!(
-                        " “{title}” keeps your unpublished edits. The zip's version is an earlier draft."
+                        " “{title}” has unpublished edits here, so the zip's text is not used. If that is newer, \
+                         restore it from your earlier drafts."
                     );
                 }
                 self.note.set(note);
@@ -330,8 +339,12 @@ impl FormState {
                     whose,
                 )
             };
-            let drafts = store.all().into_iter().enumerate();
-            drafts.filter(|(_, draft)| is_for_draft || draft.is_work()).map(row).collect_view()
+            let all = store.all();
+            let is_offered = |(n, draft): &(usize, Draft)| {
+                (is_for_draft || draft.is_work())
+                    && !all[..*n].iter().any(|later| later.is_version_of(draft))
+            };
+            all.iter().cloned().enumerate().filter(is_offered).map(row).collect_view()
         };
         let list = LocalResource::new(catalog::lessons);
         let challenges = LocalResource::new(catalog::challenges);
@@ -364,6 +377,7 @@ impl FormState {
         let (drafts, others) = untrack(|| (self.store.all(), self.choice.packages.get()));
         let units = review_lessons(&form, &drafts).await?;
         let package = describe(&form, &units, &others)?;
+        check_latest(&chosen, &drafts)?;
         let is_open = || !self.note.is_disposed();
         for Unit { lesson, markdown } in &units {
             if markdown.is_none() || !lesson.goals().any(|(_, goal)| goal.is_tested()) {
@@ -409,6 +423,22 @@ async fn review_lessons(form: &Form, drafts: &[Draft]) -> Result<Vec<Unit>, Stri
         units.push(review_draft(&draft.text).await?);
     }
     Ok(units)
+}
+
+/// Fails with a sentence if a chosen draft has a later one with its `id` and another title, which may be its
+/// next version or a copy that has become another lesson.
+fn check_latest(chosen: &[DraftId], drafts: &[Draft]) -> Result<(), String> {
+    for (n, draft) in drafts.iter().enumerate().filter(|(_, draft)| chosen.contains(&draft.id)) {
+        let id = identity::id(&draft.text);
+        if let Some(later) = drafts[..n].iter().find(|it| identity::id(&it.text) == id) {
+            let [old, new] = [draft, later].map(|it| lesson_editor::title(&it.text));
+            return Err(format!(
+                "Your later draft “{new}” has the id of “{old}”. If it is the next version, include it instead. \
+                 Otherwise, change its id, or delete it."
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Returns the package that a form makes of its lessons. A new one differs from the `others`.

@@ -33,6 +33,12 @@ impl Draft {
         Self { id, text, is_packed: false, is_published: false }
     }
 
+    /// Returns whether both are texts of one lesson, under one title.
+    pub fn is_version_of(&self, other: &Self) -> bool {
+        identity::id(&self.text) == identity::id(&other.text)
+            && title(&self.text) == title(&other.text)
+    }
+
     /// Returns whether the text is worth keeping: it is packed, or neither empty nor an unchanged template.
     pub fn is_work(&self) -> bool {
         let templates = [TEMPLATE, playground::TEMPLATE, playground::FIGURE_TEMPLATE];
