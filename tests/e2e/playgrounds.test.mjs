@@ -29,6 +29,8 @@ const rests = (page) => expect(page.getByTestId("playback")).not.toHaveAttribute
 
 /** Goes to a control with Tab, as someone without a mouse does. */
 async function reach(page, control) {
+  // After a change of playground, the controls of the earlier one stay for a moment.
+  await control.waitFor();
   await controls(page).locator("input, button").first().focus();
   for (let presses = 0; presses < 30; presses += 1) {
     if (await control.evaluate((it) => it === document.activeElement)) return;
