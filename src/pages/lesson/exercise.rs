@@ -19,7 +19,7 @@ use crate::widgets::translation::{phrase, replaced};
 
 /// Draws the task. It stays when it is done, so that the learner can still run the solution.
 pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
-    let GoalView { task, hint, reached, .. } = goal;
+    let GoalView { task, hint, reached, was_skipped, .. } = goal;
     let drafts = expect_context::<Drafts>();
     let panels = expect_context::<Panels>();
     let state = Memo::new(move |_| {
@@ -71,11 +71,20 @@ pub(super) fn exercise(player: PlayerHandle, goal: GoalView) -> AnyView {
         open(exercise.map(|it| if shows_solution() { it.start } else { it.solution }));
     };
     let hint = HintParts::new(player, hint);
+    let status = move || {
+        if has_passed() || (reached && !was_skipped) {
+            "Done"
+        } else if reached {
+            "Skipped"
+        } else {
+            "Your turn"
+        }
+    };
     let skip = move |_| player.dispatch(PlayerCommand::Lesson(LessonCommand::DoIt));
     view! {
         <div class="sheet goal" class:open=!reached role="group" aria-label="Your turn" data-testid="goal">
             <p class="your-turn" lang="en">
-                {move || phrase(if reached || has_passed() { "Done" } else { "Your turn" })}
+                {move || phrase(status())}
             </p>
             <h3>{words(player, task)}</h3>
             <p class="goal__missed" data-testid="test-result">
