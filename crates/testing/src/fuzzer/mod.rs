@@ -23,7 +23,7 @@ use crate::{files_in, in_repository, seeds};
 
 /// The folder of inputs that once failed.
 const FAILURES: &str = "tests/scenarios/fuzz/found";
-/// The time limit for one input, even on a busy machine. An input that takes longer counts as a hang.
+/// The time limit for one input, without its [`queued_time`]. An input that takes longer counts as a hang.
 const INPUT_TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of attempts to shorten a failing input.
 const MAX_SHRINK_ATTEMPTS: u32 = 1_500;
@@ -42,8 +42,17 @@ pub struct FuzzTarget<'a> {
     pub run: &'a dyn Fn(&[u8]) -> bool,
 }
 
-/// The input that is being tried, and the time at which that began.
-type CurrentInput = Arc<Mutex<Option<(Instant, Vec<u8>)>>>;
+/// The input that is being tried, the time at which that began, and the thread's [`queued_time`] then.
+type CurrentInput = Arc<Mutex<Option<(Instant, Duration, Vec<u8>)>>>;
+
+/// The file in which Linux has the scheduler's statistics of the thread that opens it.
+const SCHEDULER_STATISTICS: &str = "/proc/thread-self/schedstat";
+
+/// Returns how long a thread has waited for a processor, which other programs decide; zero without Linux.
+fn queued_time(statistics: &Path) -> Duration {
+    let text = fs::read_to_string(statistics).unwrap_or_default();
+    Duration::from_nanos(text.split(' ').nth(1).and_then(|it| it.parse().ok()).unwrap_or(0))
+}
 
 impl FuzzTarget<'_> {
     /// Tries the inputs that failed before, and then new ones.
@@ -127,7 +136,8 @@ impl FuzzTarget<'_> {
     fn try_input(&self, current_input: &CurrentInput, input: &[u8]) -> Option<bool> {
         let set_current =
             |value| *current_input.lock().unwrap_or_else(PoisonError::into_inner) = value;
-        set_current(Some((Instant::now(), input.to_vec())));
+        let queued = queued_time(Path::new(SCHEDULER_STATISTICS));
+        set_current(Some((Instant::now(), queued, input.to_vec())));
         if !seeds::are_default() {
             // If the input ends the whole process, for example by endless recursion, it is found there.
             save(&in_repository("target/fuzz"), self.name, input);
@@ -142,11 +152,13 @@ impl FuzzTarget<'_> {
         let shared = CurrentInput::default();
         let name = self.name;
         let current_input = Arc::downgrade(&shared);
+        let statistics = fs::canonicalize(SCHEDULER_STATISTICS).unwrap_or_default();
         std::thread::spawn(move || {
             while let Some(current_input) = current_input.upgrade() {
                 let running = current_input.lock().unwrap_or_else(PoisonError::into_inner).clone();
-                if let Some((since, input)) = running
-                    && since.elapsed() > INPUT_TIMEOUT
+                if let Some((since, queued, input)) = running
+                    && since.elapsed()
+                        > INPUT_TIMEOUT + queued_time(&statistics).saturating_sub(queued)
                 {
                     let file = save_failure(name, &input);
                     eprintln!("{name}: this input does not come to an end: {}", file.display());
