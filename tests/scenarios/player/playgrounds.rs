@@ -137,6 +137,23 @@ fn controls_follow_undo_the_console_and_a_reload() {
 }
 
 #[test]
+fn undo_after_a_reload_takes_back_one_of_two_commands_without_a_pause_between_them() {
+    let mut player = open_playground("empty");
+    player.enter("nats stream add MINE --subjects a --defaults");
+    player.complete(PlayerCommand::RunToIdle);
+    let last_event = player.world().sim().trace().iter().next_back().unwrap().at;
+    player.enter("nats stream rm MINE -f");
+    player.complete(PlayerCommand::RunToIdle);
+    assert_eq!(player.playback().inputs()[1].at, last_event);
+    assert!(player.world().streams().is_empty());
+    let reloaded = player.reloaded();
+    for mut player in [player, reloaded] {
+        player.complete(PlayerCommand::Undo);
+        assert_eq!(player.world().streams().len(), 1);
+    }
+}
+
+#[test]
 fn a_host_hears_that_the_first_action_completes_a_playground_and_can_restore_it() {
     let mut player = open_playground("key-value");
     let mut reporter = Reporter::default();

@@ -81,8 +81,8 @@ pub struct SavedRun {
     /// The values of the user's sliders that the world does not have, and the flow that is shown.
     #[serde(rename = "v", default, skip_serializing_if = "is_default")]
     pub choices: Values,
-    /// The latest presses, for the captions of an author: the label of each one's control, by the number of
-    /// earlier inputs that are no replies. An action without a control has an empty label.
+    /// The latest presses, for the captions of an author and for *Undo*: the label of each one's control, by
+    /// the number of earlier inputs that are no replies. The label is empty if no caption can ask for it.
     #[serde(rename = "k", default, skip_serializing_if = "is_default")]
     pub presses: BTreeMap<usize, String>,
     /// The contents of the user's files: see [`SavedRun::with_contents`].

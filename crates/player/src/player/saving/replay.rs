@@ -203,12 +203,13 @@ pub(super) fn apply(playback: &mut Playback, logged: &LoggedInput<Input>, press:
     };
     let is_first = previous.is_none();
     let continues_command = has_same_caller && logged.at <= playback.timeline.world().now();
-    let is_action = !continues_command && !logged.input.is_reply();
+    let is_action = (press.is_some() || !continues_command) && !logged.input.is_reply();
     if is_action {
         playback.flush_moments();
     }
     // The commands of one press follow each other at once.
-    let begins_press = is_action && (is_first || logged.at > playback.timeline.world().now());
+    let begins_press =
+        is_action && (is_first || press.is_some() || logged.at > playback.timeline.world().now());
     playback.recorder.hides_routine = true;
     playback.timeline.idle_until(logged.at);
     if begins_press && !playback.timeline.is_on_presentation() {

@@ -124,6 +124,9 @@ struct PressRecord {
     cursor: Cursor,
     /// Its number on the branch, from 1; 0 for the stretch before the first press.
     number: u64,
+    /// True if no time has passed since the last event, so that a replay could take it for a part of the
+    /// press before.
+    follows_at_once: bool,
     /// The moment from which conditions count; none if there are no author's captions.
     context: Option<Context>,
     /// The user's choices of what is shown. Before the first press, they are known only if they have changed.
@@ -192,7 +195,14 @@ impl Timeline {
         captions: Option<&Captions>,
     ) {
         self.keep_first_choices(choices);
+        let last_event = self.world().sim().trace().iter().next_back();
+        let is_same_time = |at: Time| at == self.world().now();
+        let follows_at_once =
+            self.inputs_before(self.world().position()).last().is_some_and(|input| {
+                is_same_time(input.at) || last_event.is_some_and(|event| is_same_time(event.at))
+            });
         let mut press = PressRecord {
+            follows_at_once,
             cursor: self.cursor(),
             number: self.press_number() + 1,
             choices: Some(choices.clone()),
@@ -217,18 +227,17 @@ impl Timeline {
         presses.push_back(press);
     }
 
-    /// Returns the presses whose first input comes before a position, as `SavedRun::presses` has them; none
-    /// without captions of an author.
+    /// Returns the presses whose first input comes before a position, as `SavedRun::presses` has them.
+    /// Without captions of an author, those are only the ones that a replay would not find.
     pub(crate) fn press_labels(&self, end: u64) -> BTreeMap<usize, String> {
         let actions = self.inputs_before(end).iter().filter(|logged| !logged.input.is_reply());
         let positions: Vec<u64> = actions.map(|logged| logged.position).collect();
         let mut labels = BTreeMap::new();
         for press in &self.branches[self.branch().0].presses.presses {
             let index = positions.partition_point(|position| *position < press.cursor.position);
-            if let Some(context) = &press.context
-                && index < positions.len()
-            {
-                labels.insert(index, context.control.clone().unwrap_or_default());
+            if (press.context.is_some() || press.follows_at_once) && index < positions.len() {
+                let control = press.context.as_ref().and_then(|it| it.control.clone());
+                labels.insert(index, control.unwrap_or_default());
             }
         }
         labels
