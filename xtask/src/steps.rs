@@ -209,7 +209,7 @@ const STEPS: &[TestStep] = &[
     TestStep {
         name: "lessons",
         about: "the code that lessons show does what they say on the real nats-server",
-        suite: Suite::Extended,
+        suite: Suite::Full,
         lane: Lane::Servers,
         requires: &[Python, Node, Browser, Unix],
         run: samples::check,
