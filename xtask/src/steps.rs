@@ -416,13 +416,13 @@ mod tests {
     }
 
     #[test]
-    fn ci_runs_each_step_once_except_rustdoc_and_the_confirmation_of_the_recordings() {
+    fn ci_runs_each_step_once_except_rustdoc_the_samples_and_the_recordings() {
         let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
         for step in Suite::Full.steps() {
             let runs = in_ci.iter().filter(|other| other.name == step.name).count();
             assert_eq!(
                 runs,
-                usize::from(!["doc", "conformance"].contains(&step.name)),
+                usize::from(!["doc", "lessons", "conformance"].contains(&step.name)),
                 "{}",
                 step.name
             );
