@@ -18,7 +18,7 @@ use crate::menu::MAX_LABEL_CHARS;
 use crate::model::PairModel;
 use crate::remarks;
 use crate::repeater::Repeater;
-use crate::scoreboard::{Context, Scoreboard, Verdict};
+use crate::scoreboard::{Context, FirstAnswer, Scoreboard, Verdict};
 use crate::second_part::{Additions, SecondPart};
 use crate::settled::SettledRun;
 use crate::source::RunSource;
@@ -199,8 +199,7 @@ impl Pair {
                 Box::pin(experiment.gather(sides, baselines, repeater, part, meter)).await;
             model.tries = evidence.samples.len();
             if second_part.is_none() {
-                first_answer =
-                    Some(Verdict::first_part_headline(sides, &evidence, context.clone()));
+                first_answer = Some(FirstAnswer::new(sides, &evidence, context.clone()));
             }
             let mut verdict = Verdict::new(sides, &evidence, &context);
             if verdict.adds_duplicates {
@@ -210,8 +209,9 @@ impl Pair {
             if let Some(part) = &second_part {
                 verdict.about_second_part(
                     sides,
+                    &context,
                     &part.indexes,
-                    part.additions.first_answer.as_deref(),
+                    part.additions.first_answer.as_ref(),
                     remarks::left_out_sequel(&script, &repeated, &part.indexes, &context.names),
                     remarks::is_idle_sequel(&script, &repeated, &part.indexes),
                 );

@@ -14,7 +14,7 @@ use windtunnel_what_if::{Change, RecordedRun, Repeat, Script};
 use crate::experiment::{Baselines, Experiment};
 use crate::remarks;
 use crate::repeater::Repeater;
-use crate::scoreboard::{Context, Evidence, Verdict};
+use crate::scoreboard::{Context, Evidence, FirstAnswer};
 use crate::settled::SettledRun;
 use crate::source::RunSource;
 
@@ -34,7 +34,7 @@ pub(crate) struct Additions {
     /// The time at which the first part ends.
     first_end: Time,
     /// The answer to the first part, once it is known. A change of an added action has none.
-    pub(crate) first_answer: Option<String>,
+    pub(crate) first_answer: Option<FirstAnswer>,
 }
 
 /// The original run with the additions, and what is known of both runs without them.
@@ -52,7 +52,11 @@ pub(crate) struct SecondPart {
 
 impl Additions {
     /// Returns none of them, for a run that ends at a time and has an answer.
-    pub(crate) fn none(source: &RunSource, first_end: Time, first_answer: Option<String>) -> Self {
+    pub(crate) fn none(
+        source: &RunSource,
+        first_end: Time,
+        first_answer: Option<FirstAnswer>,
+    ) -> Self {
         let first_part = Arc::clone(&source.with_replies);
         Self { first_part, actions: Vec::new(), first_end, first_answer }
     }
@@ -131,7 +135,7 @@ impl Additions {
             let tried = Box::pin(try_all(&script, own_change, repeater, 20..35, meter)).await?;
             let context = Context::new(change, &script.run, tried.obstacle);
             let runs = tried.runs.each_ref();
-            self.first_answer = Some(Verdict::first_part_headline(runs, &tried.evidence, context));
+            self.first_answer = Some(FirstAnswer::new(runs, &tried.evidence, context));
         }
         // Harm that goes on by itself must get as much time without the additions as with them.
         if let Some(script) = Arc::get_mut(&mut script) {

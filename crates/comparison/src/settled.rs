@@ -1,14 +1,10 @@
 //! A run as it is compared: continued until it has settled, so that nothing postponed counts as prevented.
 
-use std::collections::BTreeSet;
-
 use windtunnel_engine::kernel::{EventId, LoggedInput, Meter, ProcId, Span};
 use windtunnel_engine::server::{self, ConsumerNote};
-use windtunnel_engine::world::results::{
-    Count, HistoryPoint, Results, StreamAddress, TrackedMessage,
-};
+use windtunnel_engine::world::results::{Count, HistoryPoint, Results, TrackedMessage};
 use windtunnel_engine::world::{EventKind, Input, Note, World};
-use windtunnel_what_if::{RecordedRun, Repeated, Script};
+use windtunnel_what_if::{RecordedRun, Repeated, Script, Setbacks};
 
 use crate::source::RunSource;
 
@@ -23,8 +19,7 @@ pub(crate) struct SettledRun {
     pub(crate) world: World,
     /// The results of that world.
     pub(crate) results: Results,
-    /// The streams that had no running majority at some time.
-    pub(crate) lost_majorities: BTreeSet<StreamAddress>,
+    pub(crate) setbacks: Setbacks,
     /// True if there were still effects when the time for settling was over.
     pub(crate) has_reached_limit: bool,
     /// A user's program that was still running.
@@ -40,14 +35,14 @@ impl SettledRun {
     pub(crate) async fn from_script(source: &RunSource, script: &Script, meter: &Meter) -> Self {
         let actions = script.run.inputs.iter();
         let actions = actions.map(|it| HistoryPoint { at: it.at, position: it.position }).collect();
-        let run = Self::new(source, &script.world, &script.lost_majorities, meter).await;
+        let run = Self::new(source, &script.world, script.setbacks.clone(), meter).await;
         run.in_what_if(&script.start, actions)
     }
 
     /// Settles a run that was repeated.
     pub(crate) async fn from_repeated(repeated: &Repeated, meter: &Meter) -> Self {
         let source = RunSource::new(repeated.run.clone());
-        let run = Self::new(&source, &repeated.world, &repeated.lost_majorities, meter).await;
+        let run = Self::new(&source, &repeated.world, repeated.setbacks.clone(), meter).await;
         run.in_what_if(&repeated.start, repeated.beginnings.clone())
     }
 
@@ -82,7 +77,7 @@ impl SettledRun {
     pub(crate) async fn new(
         source: &RunSource,
         world: &World,
-        lost_majorities: &BTreeSet<StreamAddress>,
+        setbacks: Setbacks,
         meter: &Meter,
     ) -> Self {
         let settled = world.settled(meter).await;
@@ -94,8 +89,8 @@ impl SettledRun {
             }),
             stops: settled.inputs,
             results: settled.world.results(),
+            setbacks: setbacks.until(&settled.world),
             world: settled.world,
-            lost_majorities: lost_majorities.clone(),
             has_reached_limit: settled.has_reached_limit,
             running_program: settled.running_program,
             actions: Vec::new(),
@@ -110,7 +105,7 @@ impl SettledRun {
             stops: Vec::new(),
             results: world.results(),
             world: world.clone(),
-            lost_majorities: BTreeSet::new(),
+            setbacks: Setbacks::default(),
             has_reached_limit: false,
             running_program: None,
             actions: Vec::new(),
@@ -122,6 +117,11 @@ impl SettledRun {
     /// stream has.
     pub(crate) fn messages(&self) -> impl Iterator<Item = &TrackedMessage> {
         self.results.entries(Count::Published).map(|entry| entry.message)
+    }
+
+    /// Returns whether the run has a fault that is not that of a process.
+    pub(crate) fn has_link_fault(&self) -> bool {
+        self.world.last_fault(|a, b| a != b).is_some()
     }
 
     /// Returns whether [`Self::messages`] lacks some.

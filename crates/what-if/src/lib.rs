@@ -25,6 +25,7 @@ mod run;
 mod runner;
 mod script;
 mod sequel;
+mod setbacks;
 mod trigger;
 
 pub use changes::{
@@ -37,6 +38,7 @@ pub use repeated::{Course, OtherLeader, Repeated};
 pub use run::{RecordedRun, TooLarge};
 pub use script::{Script, failed_requests};
 pub use sequel::Sequel;
+pub use setbacks::{Erasure, Setbacks};
 
 #[cfg(test)]
 mod tests;

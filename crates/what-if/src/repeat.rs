@@ -268,7 +268,7 @@ impl Repeat {
             run,
             start: self.start.clone(),
             world,
-            lost_majorities: self.runner.lost_majorities.clone(),
+            setbacks: self.runner.setbacks.clone(),
             remarks,
             operations: self.calls.operations.clone(),
             beginnings: self.beginnings.clone(),

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use windtunnel_engine::client::OpId;
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::{HistoryPoint, StreamAddress};
+use windtunnel_engine::world::results::HistoryPoint;
 
 use super::remark::Remark;
 use super::run::RecordedRun;
+use super::setbacks::Setbacks;
 
 /// A run that was repeated.
 #[derive(Debug)]
@@ -19,8 +20,8 @@ pub struct Repeated {
     pub start: World,
     /// The world at its end.
     pub world: World,
-    /// The streams that had no running majority at some time.
-    pub lost_majorities: BTreeSet<StreamAddress>,
+    /// What its faults have done to its streams.
+    pub setbacks: Setbacks,
     /// The actions that went another way, in order.
     pub remarks: Vec<Remark>,
     /// The operation that each action has begun, by the index of its input in the original run.

@@ -6,10 +6,12 @@ use std::sync::Arc;
 use windtunnel_engine::client::kv::KvError;
 use windtunnel_engine::client::object::ObjectError;
 use windtunnel_engine::client::{self, Call, CallOutcome, OpId};
-use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, ProcId, ProcState, Span, Time};
+use windtunnel_engine::kernel::{EventId, LoggedInput, Machine, ProcId, Span, Time};
 use windtunnel_engine::nats::api::ApiError;
 use windtunnel_engine::world::results::StreamAddress;
-use windtunnel_engine::world::{Event, EventKind, Fault, Input, Note, StreamView, World};
+use windtunnel_engine::world::{Event, EventKind, Fault, Input, Note, World};
+
+use crate::setbacks::Setbacks;
 
 /// The end of a call that an action has made.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,22 +22,6 @@ pub(crate) struct EndedCall {
     pub(crate) is_rejected: bool,
     /// The reason why it failed. A publish has none: the results count those.
     pub(crate) failure: Option<CallFailure>,
-}
-
-/// The servers that have a stream before an input. Afterwards, one without its disk is no longer listed.
-struct ReplicaSet {
-    stream: StreamAddress,
-    servers: Vec<ProcId>,
-    /// The number of replicas, including those that were lost earlier.
-    size: usize,
-}
-
-impl ReplicaSet {
-    fn new(stream: &StreamView<'_>) -> Self {
-        let servers: Vec<ProcId> = stream.replicas.iter().map(|replica| replica.server).collect();
-        let configured = stream.config().and_then(|it| usize::try_from(it.num_replicas).ok());
-        Self { stream: stream.address(), size: servers.len().max(configured.unwrap_or(0)), servers }
-    }
 }
 
 /// A call that has not ended.
@@ -82,8 +68,7 @@ pub(crate) struct Runner {
     pub(crate) answers: Vec<LoggedInput<Input>>,
     /// For each stream, the server that led it when an action first found it with a leader.
     first_leaders: Arc<Leaders>,
-    /// The streams that a fault has left with at most half of their replicas running.
-    pub(crate) lost_majorities: BTreeSet<StreamAddress>,
+    pub(crate) setbacks: Setbacks,
 }
 
 impl Runner {
@@ -102,7 +87,7 @@ impl Runner {
             added: Vec::new(),
             answers: Vec::new(),
             first_leaders: Arc::default(),
-            lost_majorities: BTreeSet::new(),
+            setbacks: Setbacks::default(),
             world,
         }
     }
@@ -197,27 +182,9 @@ impl Runner {
             begun = Some(op);
         }
         self.first_event = EventId(self.world.sim().trace().len());
-        // A server that is shut down goes on for a moment, so the state before the next input counts too.
-        let replica_sets = self.replica_sets();
-        self.note_lost_majorities(&replica_sets);
-        self.world.apply_input(input);
-        self.note_lost_majorities(&replica_sets);
+        self.setbacks.apply(&mut self.world, input);
         self.note_ended_calls();
         begun
-    }
-
-    fn replica_sets(&self) -> Vec<ReplicaSet> {
-        self.world.streams().iter().map(ReplicaSet::new).collect()
-    }
-
-    fn note_lost_majorities(&mut self, replica_sets: &[ReplicaSet]) {
-        let is_up = |server: &&ProcId| self.world.sim().state(**server) == Some(ProcState::Up);
-        for set in replica_sets {
-            let running = set.servers.iter().filter(is_up).count();
-            if running < set.servers.len() && running * 2 <= set.size {
-                self.lost_majorities.insert(set.stream.clone());
-            }
-        }
     }
 
     /// Returns for each stream the server that led it before any action could change that.

@@ -1,6 +1,6 @@
 //! Analyses a run: replays it, and notes what each of its inputs meant.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use windtunnel_engine::client::object::OpKind;
 use windtunnel_engine::client::user_program::Library;
@@ -16,6 +16,7 @@ use super::changes::{Configured, is_lookup_call};
 use super::roles::{LeaderTarget, Roles};
 use super::run::RecordedRun;
 use super::runner::{CallFailure, EndedCall, Leaders, Runner};
+use super::setbacks::Setbacks;
 use super::trigger::{Trigger, TriggerFinder};
 
 /// The intent of an input.
@@ -52,8 +53,8 @@ pub struct Script {
     pub world: World,
     /// The time from its beginning to its end.
     pub duration: Span,
-    /// The streams that had no running majority at some time.
-    pub lost_majorities: BTreeSet<StreamAddress>,
+    /// What its faults have done to its streams.
+    pub setbacks: Setbacks,
     /// The intent of each input.
     pub(crate) actions: Vec<Action>,
     /// What happened between the last input and the end.
@@ -205,7 +206,7 @@ impl Analysis {
             world: self.runner.world,
             actions: self.actions,
             calls: self.calls,
-            lost_majorities: self.runner.lost_majorities,
+            setbacks: self.runner.setbacks,
             setup_failures: self.setup_failures,
             libraries: self.libraries,
         }

@@ -12,7 +12,7 @@ use windtunnel_engine::kernel::Meter;
 use windtunnel_engine::world::World;
 use windtunnel_engine::world::forecast::SETTLING_LIMIT;
 use windtunnel_query::outages::grid::{Grid, Row};
-use windtunnel_what_if::RecordedRun;
+use windtunnel_what_if::{RecordedRun, Setbacks};
 
 use super::cells::{self, Outcome};
 use super::damage::{self, Trouble};
@@ -161,7 +161,8 @@ impl Series<'_> {
         let (rounds, unreachable) = test.play(&self.workload, fault, rounds, fails_anyway).await?;
         let added = added_run(&test.subject);
         let Subject { world, log } = test.subject;
-        let after = Box::pin(SettledRun::new(&added, &world, &BTreeSet::new(), self.meter)).await;
+        let after =
+            Box::pin(SettledRun::new(&added, &world, Setbacks::default(), self.meter)).await;
         let damage = damage::list(&self.before, &after, scenario, &self.workload.columns);
         let (tallies, unmet) = (log.tallies, log.unmet);
         Ok(Outcome { rounds, tallies, unmet, damage, unreachable, source: after.source })

@@ -81,7 +81,7 @@ fn before_power_cut(run: &SettledRun, subject: &RowSubject) -> Option<String> {
     Some(format!("{they_were} {age} old, and not yet flushed to disk."))
 }
 
-fn joined(first: String, second: Option<String>) -> String {
+pub(super) fn joined(first: String, second: Option<String>) -> String {
     match second {
         Some(second) => format!("{first} {second}"),
         None => first,
@@ -272,6 +272,24 @@ pub(super) fn rejection(run: &SettledRun, subject: &RowSubject) -> Option<String
     })?;
     let PublishOutcome::Rejected(error) = &entry.message.outcome else { return None };
     Some(format!("The sender gets the error “{error}”."))
+}
+
+/// Says how long the senders have waited for the acks that never came, if that was equally long each time.
+pub(super) fn no_answer(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let messages = Vec::from_iter(run.results.entries(Count::Unanswered).map(|it| it.message));
+    common_reason(&messages, |it| {
+        let wait = spoken(it.answered.at.since(it.published.at));
+        (it.tries == 1).then(|| {
+            format!("The sender stops waiting for an ack after {wait}, and does not retry.")
+        })
+    })
+}
+
+/// Explains a stream that is gone, if faults have erased its last replica.
+pub(super) fn gone(run: &SettledRun, subject: &RowSubject) -> Option<String> {
+    let RowSubject::Stream(stream) = subject else { return None };
+    let is_erased = run.setbacks.erasures.iter().any(|it| it.was_last && it.stream == *stream);
+    is_erased.then(|| "Every server that had it has lost its copy.".to_owned())
 }
 
 /// Says what has become of the messages that no ack has confirmed. It has no numbers: the other run may have

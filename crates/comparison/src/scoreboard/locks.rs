@@ -24,7 +24,7 @@ pub(super) const NO_TAKEOVER: &str = "no takeover";
 pub(super) struct Lock {
     /// The stream of its bucket.
     pub(super) stream: StreamAddress,
-    first_owner: Arc<str>,
+    pub(super) first_owner: Arc<str>,
     pub(super) last_owner: Arc<str>,
     /// The times of the last write of the first owner, and of the first write of the next.
     pub(super) takeover: Option<(Time, Time)>,

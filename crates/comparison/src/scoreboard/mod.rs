@@ -13,6 +13,7 @@ mod names;
 mod prevention;
 mod reading;
 mod reads;
+mod recovery;
 mod rows;
 mod sample;
 mod sight;
@@ -37,7 +38,7 @@ use rows::{Group, ROWS, Row};
 pub(super) use findings::{Evidence, TriedOnce};
 pub(super) use sample::{Measurement, Sample};
 pub(super) use sight::same_step;
-pub(super) use verdict::Verdict;
+pub(super) use verdict::{FirstAnswer, Verdict};
 pub(super) use writer::Context;
 pub use writer::{Mark, MarkTone};
 

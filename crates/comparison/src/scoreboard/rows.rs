@@ -162,6 +162,8 @@ pub(super) const FINISHED: &str = "Processed";
 pub(super) const UNTIL_DONE: &str = "Longest time until a message was processed";
 /// The label of the row for the deliveries that have no ack at the end.
 pub(super) const AWAITING_ACK: &str = "Still waiting for an ack at the end";
+/// The label of the row for the crashes of workers whose tasks fail.
+pub(super) const WORKER_CRASHES: &str = "Worker crashes during a task";
 
 const GONE: Wording = Wording::Flag {
     clauses: ["{name} still exists at the end", "{name} is gone at the end"],
@@ -258,7 +260,8 @@ pub(super) static ROWS: &[Row] = &[
     // What is stopped or unfinished at the end.
     stopped("Program still running, so counts can change", unfinished::programs),
     outage("Stream gone with its servers at the end", unfinished::gone_streams, GONE)
-        .risking("lose all of {name}"),
+        .risking("lose all of {name}")
+        .because(causes::gone),
     outage("Stream stopped at the end", unfinished::streams, OUT_OF_SERVICE)
         .risking("end with {name} out of service")
         .because(|run, subject| causes::stopped_stream(&run.world, subject)),
@@ -355,7 +358,8 @@ pub(super) static ROWS: &[Row] = &[
         .because(causes::rejection)
         .seen_after(Event { words: "a rejection", find: messages::last_rejection }),
     count(Count::Unanswered.label(), messages::unanswered)
-        .counting(Rank::Outage, "{is} left unanswered"),
+        .counting(Rank::Outage, "{is} left unanswered")
+        .because(causes::no_answer),
     results!(count, NoAckRequested).counting(Rank::Detail, "{is} sent without asking for an ack"),
     count("Never sent (publisher blocked or gave up)", messages::never_sent)
         .counting(Rank::Detail, "{is} held back by the sender"),
@@ -384,9 +388,7 @@ pub(super) static ROWS: &[Row] = &[
         .because(|_, _| {
             Some("After a term, the consumer never delivers a message again.".to_owned())
         }),
-    count("Worker crashes during a task", consumers::crashes)
-        .told(Rank::Outage, CRASHES)
-        .because(causes::attempts),
+    count(WORKER_CRASHES, consumers::crashes).told(Rank::Outage, CRASHES).because(causes::attempts),
     // Times.
     time(WITHOUT_LEADER, times::without_leader, Rank::Delay, NO_LEADER)
         .because(causes::later_outage),

@@ -1,7 +1,5 @@
 //! The rules of the scoreboard that hold for any two runs. Its rows are in `tests/transcripts/what-ifs`.
 
-use std::collections::BTreeSet;
-
 use windtunnel_engine::kernel::{Span, block_on};
 use windtunnel_engine::world::results::Count;
 use windtunnel_lesson::{Autoplay, Lesson};
@@ -21,7 +19,9 @@ fn settled(name: &str) -> SettledRun {
     while autoplay.advance(&mut |_| {}) {}
     let world = autoplay.history().head();
     let source = RunSource::new(autoplay.run());
-    block_on(async |meter| SettledRun::new(&source, world, &BTreeSet::new(), meter).await)
+    block_on(async |meter| {
+        SettledRun::new(&source, world, windtunnel_what_if::Setbacks::default(), meter).await
+    })
 }
 
 fn time(millis: u64, is_open: bool) -> RowValue {

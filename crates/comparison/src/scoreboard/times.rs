@@ -24,7 +24,7 @@ pub(super) fn without_leader(run: &SettledRun) -> Readings {
 }
 
 pub(super) fn without_majority(run: &SettledRun) -> Readings {
-    flags(run.lost_majorities.iter().cloned().map(RowSubject::Stream))
+    flags(run.setbacks.lost_majorities.iter().cloned().map(RowSubject::Stream))
 }
 
 /// Returns the moment at which the longest time without a leader began.

@@ -5,12 +5,16 @@
 use std::collections::BTreeSet;
 
 use windtunnel_captions::harmed_stream;
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::World;
-use windtunnel_engine::world::results::Downtime;
 use windtunnel_query::Entity;
+use windtunnel_text::capitalized;
+use windtunnel_what_if::kinds;
 
 use super::findings::{Evidence, Fact, Findings, Risk, TriedOnce, price_of};
 use super::reading::RowSubject;
+use super::recovery::{self, WHOLE_RUNS, Windows};
+use super::rows::WORKER_CRASHES;
 use super::sample::{CHANGED, Finding, ORIGINAL};
 use super::sight::{Sight, sight};
 use super::wording::Rank;
@@ -48,8 +52,31 @@ pub(crate) struct Verdict {
     pub(crate) is_one_try: bool,
     /// The runs whose trouble at `sight` explains the difference, each with the words before its sentence.
     troubled: Vec<(usize, String)>,
-    /// True if the second part has done nothing that a row measures.
+    /// True if the runs, or else their second parts, have no difference and no harm.
     is_uneventful: bool,
+    /// True if the runs differ in nothing that a row measures.
+    has_no_effect: bool,
+}
+
+/// The answer to a first part, as it stands below the answer to a second one.
+#[derive(Debug, Clone)]
+pub(crate) struct FirstAnswer {
+    headline: String,
+    has_no_effect: bool,
+}
+
+impl FirstAnswer {
+    pub(crate) fn new(runs: [&SettledRun; 2], evidence: &Evidence, mut context: Context) -> Self {
+        context.names_runs = true;
+        let verdict = Verdict::new(runs, evidence, &context);
+        // That the first part has not put the change to the test would seem to be true of the second too.
+        let headline = if verdict.has_no_effect && verdict.is_uneventful {
+            NO_DIFFERENCE.to_owned()
+        } else {
+            verdict.headline()
+        };
+        Self { headline, has_no_effect: verdict.has_no_effect }
+    }
 }
 
 impl Verdict {
@@ -61,6 +88,10 @@ impl Verdict {
             // A run that lacks a stream, a consumer or a fault is spared things, which is no benefit.
             findings.differences.retain(|finding| finding.worse == Some(CHANGED));
             findings.risk.take_if(|risk| risk.tries[CHANGED] <= risk.tries[ORIGINAL]);
+        }
+        if context.change.kind == kinds::FAILURE.name {
+            // Whether a worker crashes is the question itself, and not its answer.
+            findings.differences.retain(|finding| finding.row.label != WORKER_CRASHES);
         }
         let writer = Writer::new(runs, context, evidence);
         let mut facts = findings.ranked(evidence.is_second_part);
@@ -120,6 +151,10 @@ impl Verdict {
             main.is_some_and(|it| it.worse == Some(CHANGED) && it.rank <= Rank::Stop);
         verdict.adds_duplicates =
             verdict.is_harmful && main.is_some_and(|it| it.rank == Rank::Duplicate);
+        verdict.has_no_effect = context.obstacle.is_none() && findings.are_alike();
+        if !evidence.is_second_part && context.obstacle.is_none() {
+            verdict.add_recovery(runs, &WHOLE_RUNS, context);
+        }
         verdict.details.extend(evidence.tried_once.map(|reason| tried_once(reason).to_owned()));
         if runs.iter().any(|run| run.running_program.is_some()) {
             verdict.details.push(PROGRAM_RUNS.to_owned());
@@ -254,9 +289,25 @@ impl Verdict {
             };
             verdict.marks = Some([mark.clone(), mark]);
             verdict.details.extend(writer.recognised_retry());
-            verdict.is_uneventful = true;
         }
+        verdict.is_uneventful = true;
         verdict
+    }
+
+    /// Says how the runs have got over the faults within `windows`, where the answer does not.
+    fn add_recovery(&mut self, runs: [&SettledRun; 2], windows: &Windows, context: &Context) {
+        let mut sentences = Vec::new();
+        if !self.is_harmful
+            && let Some(erasure) = recovery::erasure(runs, windows)
+        {
+            sentences.push(format!("{}, {erasure}", capitalized(&context.names[CHANGED])));
+        }
+        if self.is_uneventful && self.sentence != NOT_REACHED && self.sentence != NOT_TESTED {
+            sentences.extend(recovery::takeover(runs, windows));
+            sentences.extend(recovery::election(runs, windows));
+        }
+        let place = if self.is_uneventful { 0 } else { self.details.len() };
+        self.details.splice(place..place, sentences);
     }
 
     /// Says why a stream is out of service or out of reach in `worlds`, which are those of [`Self::sight`].
@@ -270,16 +321,6 @@ impl Verdict {
         }
     }
 
-    /// Returns the headline of a first part as it stands below the answer to a second one.
-    pub(crate) fn first_part_headline(
-        runs: [&SettledRun; 2],
-        evidence: &Evidence,
-        mut context: Context,
-    ) -> String {
-        context.names_runs = true;
-        Self::new(runs, evidence, &context).headline()
-    }
-
     pub(crate) fn headline(&self) -> String {
         [&self.sentence].into_iter().chain(&self.price).cloned().collect::<Vec<_>>().join(" ")
     }
@@ -289,8 +330,9 @@ impl Verdict {
     pub(crate) fn about_second_part(
         &mut self,
         runs: [&SettledRun; 2],
+        context: &Context,
         added: &[usize],
-        first_answer: Option<&str>,
+        first_answer: Option<&FirstAnswer>,
         left_out: Option<String>,
         is_idle: bool,
     ) {
@@ -310,22 +352,21 @@ impl Verdict {
                 mark.tone = MarkTone::Plain;
             }
         }
-        let new_election = |run: &SettledRun| {
+        let window = |run: &SettledRun| {
             let begin = run.actions.get(*added.first()?)?.at;
-            // An election after a later action of the first part may be that action's.
-            let end = run.actions.get(added.last()? + 1).map(|next| next.at);
-            let is_own = |from| from >= begin && end.is_none_or(|end| from < end);
-            let mut gaps = run.results.periods(Downtime::NoLeader).iter();
-            Some(gaps.find(|gap| gap.is_over && is_own(gap.from.at))?.name().to_string())
+            // What follows a later action of the first part may be that action's doing.
+            let end = run.actions.get(added.last()? + 1).map_or(Time(u64::MAX), |next| next.at);
+            Some(begin..end)
         };
-        if self.is_uneventful
-            && let [Some(stream), Some(other)] = runs.map(new_election)
-            && stream == other
-        {
-            self.details
-                .insert(0, format!("{stream} has no leader for a time, and then works again."));
+        if let [Some(original), Some(changed)] = runs.map(window) {
+            self.add_recovery(runs, &[original, changed], context);
         }
-        self.footnote = first_answer.map(|it| format!("The first part alone: {it}"));
+        // Without a difference, the setting's own sentence is all that says what the change is about.
+        let note = self.footnote.take().filter(|_| self.has_no_effect && !is_idle);
+        self.footnote = first_answer.map(|first| {
+            let note = note.filter(|_| first.has_no_effect);
+            causes::joined(format!("The first part alone: {}", first.headline), note)
+        });
     }
 }
 
@@ -366,6 +407,7 @@ fn why_no_test(
     }
     let is_unreached = findings.are_alike()
         && runs[ORIGINAL].has_same_course(runs[CHANGED])
+        && runs[ORIGINAL].setbacks.erasures.len() == runs[CHANGED].setbacks.erasures.len()
         && !Scoreboard::new(runs).has_difference();
     is_unreached.then_some(NOT_REACHED)
 }

@@ -426,8 +426,10 @@ impl<'a> Writer<'a> {
         }
         let cause_in = |run| self.cause_in(run, finding.row, &finding.subject);
         match finding.worse {
-            Some(run) => cause_in(run),
-            None => cause_in(CHANGED).or_else(|| cause_in(ORIGINAL)),
+            Some(CHANGED) => cause_in(CHANGED),
+            // Both runs have a time, and the question is about that of the changed one.
+            Some(run) if !matches!(finding.row.wording, Wording::Time(_)) => cause_in(run),
+            _ => cause_in(CHANGED).or_else(|| cause_in(ORIGINAL)),
         }
     }
 

@@ -58,8 +58,8 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     ready: &WAY_DOWN_NAMES,
     label: Wording::Text("with a {} instead"),
     question: Wording::Text("{thing} had been a {}"),
-    note: "Data written to files survives a crash. A power cut loses unflushed data, and losing the \
-        disk erases everything. Only a shutdown lets a leader hand over.",
+    note: "A shutdown flushes the files, and lets a leader hand over. Files survive a crash, but a power \
+        cut erases what is not flushed. However a server goes down, it remains a member of its streams.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_kind },
 };
 
@@ -96,7 +96,8 @@ pub static SHARED_CRASH: ChangeKind = ChangeKind {
     ready: &["its server"],
     label: Wording::Text("with its server crashing too"),
     question: Wording::Text("{thing} had taken its server down too"),
-    note: "This change does not restart that server.",
+    note: "The server stays down. A stream goes on if a majority of its replicas is left, and needs an \
+        election only if that server was its leader.",
     scope: Scope::Run { thing: Thing::Fault, visit: crash_server_too },
 };
 

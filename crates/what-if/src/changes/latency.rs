@@ -20,7 +20,8 @@ pub static LATENCY: ChangeKind = ChangeKind {
     ready: &["5 ms", "50 ms", "500 ms"],
     label: Wording::Text("with a latency of {}"),
     question: Wording::Text("a message took {} {thing}"),
-    note: "",
+    note: "A publish goes to the stream's leader, which acknowledges it once a majority of the replicas \
+        has it. Mirrors and sources copy it later, so no publish waits for them.",
     scope: Scope::Run { thing: Thing::Link, visit },
 };
 

@@ -94,7 +94,8 @@ pub static MAX_MSGS_PER_SUBJECT: ChangeKind = ChangeKind {
         "{thing} kept at most {} message{s} per subject",
         "{thing} had no limit per subject",
     ),
-    note: LIMIT_NOTE,
+    note: "This limit counts for each subject. By default, a new message then replaces the oldest one with \
+        the same subject, even if that is unread.",
     ..of(&stream::MAX_MSGS_PER_SUBJECT, &[Stream])
 };
 
@@ -252,7 +253,7 @@ pub static MAX_ACK_PENDING: ChangeKind = ChangeKind {
     label: Wording::Text("with max_ack_pending {}"),
     question: Wording::Text("{thing} handed out at most {} message{s} at a time"),
     note: "All of a consumer's workers share this limit. If it is low, fewer of them can work at once, and \
-        one missing ack can hold up the rest.",
+        one missing ack holds up the rest until it comes, or its message is given up.",
     ..of(&consumer::MAX_ACK_PENDING, &[Consumer])
 };
 
