@@ -36,7 +36,7 @@ pub use remark::{Remark, RemarkKind};
 pub use repeat::Repeat;
 pub use repeated::{Course, OtherLeader, Repeated};
 pub use run::{RecordedRun, TooLarge};
-pub use script::{Script, failed_requests};
+pub use script::{FailedRequest, Script, failed_requests};
 pub use sequel::Sequel;
 pub use setbacks::{Erasure, Setbacks};
 

@@ -328,9 +328,20 @@ pub(crate) fn check_applies(world: &World, input: &Input) -> Result<(), String> 
     if has_effect { Ok(()) } else { Err("there is nothing to heal".to_owned()) }
 }
 
-/// Returns the app and the start time of each request of the user that has failed. Publishes are left out,
-/// because the results count those. So are the lookups with which a command checks that a name is free.
-pub fn failed_requests(world: &World) -> Vec<(ProcId, Time)> {
+/// A request of the user that has failed.
+#[derive(Debug)]
+pub struct FailedRequest {
+    /// The app that has made it.
+    pub app: ProcId,
+    /// The time at which it was made.
+    pub at: Time,
+    /// The words of its error.
+    pub error: String,
+}
+
+/// Returns the requests of the user that have failed. Publishes are left out, because the results count
+/// those. So are the lookups with which a command checks that a name is free.
+pub fn failed_requests(world: &World) -> Vec<FailedRequest> {
     let mut failed = Vec::new();
     for (app, _, client) in world.clients() {
         for (_, op) in client.ops().filter(|(_, op)| !op.own && op.part_of.is_none()) {
@@ -340,7 +351,9 @@ pub fn failed_requests(world: &World) -> Vec<(ProcId, Time)> {
                 (call, Some(CallFailure::Api(error)))
                     if error.code == 404 && is_lookup_call(call) => {}
                 (Call::Object(object), _) if object.act == OpKind::Info => {}
-                _ => failed.push((app, op.started)),
+                (_, Some(failure)) => {
+                    failed.push(FailedRequest { app, at: op.started, error: failure.to_string() })
+                }
             }
         }
     }

@@ -13,6 +13,7 @@ use windtunnel_engine::world::results::{
 use windtunnel_engine::world::{Input, Outage, World, faults};
 use windtunnel_query::format::spoken;
 use windtunnel_text::{capitalized, count, list};
+use windtunnel_what_if::failed_requests;
 
 use super::names::Names;
 use super::reading::{Readings, RowSubject};
@@ -271,7 +272,18 @@ pub(super) fn rejection(run: &SettledRun, subject: &RowSubject) -> Option<String
         _ => true,
     })?;
     let PublishOutcome::Rejected(error) = &entry.message.outcome else { return None };
-    Some(format!("The sender gets the error “{error}”."))
+    let sender =
+        entry.message.client.as_ref().and_then(|it| run.world.client(run.world.process(it)?));
+    let has_stopped = sender.is_some_and(|it| it.messages_not_sent() > 0);
+    let rest = if has_stopped { ", and never publishes the rest" } else { "" };
+    Some(format!("The sender gets the error “{error}”{rest}."))
+}
+
+/// Quotes the error of the failed requests, if all have the same.
+pub(super) fn failed_request(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let errors: BTreeSet<_> = failed_requests(&run.world).into_iter().map(|it| it.error).collect();
+    let [error] = &Vec::from_iter(errors)[..] else { return None };
+    Some(format!("The error is “{error}”."))
 }
 
 /// Says how long the senders have waited for the acks that never came, if that was equally long each time.

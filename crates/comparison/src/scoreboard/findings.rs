@@ -149,6 +149,10 @@ impl Findings {
             Fact::Shared(it) if it.rank == Rank::Work && !it.values[ORIGINAL].is_zero() => {
                 (Rank::Detail, Some(Rank::Work))
             }
+            // And that it ends an outage, whose length only tells when the user acted.
+            Fact::Shared(it) if is_second_part && it.rank == Rank::Stop && !it.is_harm() => {
+                (Rank::Work, Some(Rank::Stop))
+            }
             Fact::Shared(it) if !it.is_harm() => (Rank::Detail, Some(Rank::Detail)),
             Fact::Risk(it) if it.can_differ => (Rank::Work, None),
             Fact::Shared(it) if is_second_part && it.rank <= Rank::Stop => (Rank::Stop, None),

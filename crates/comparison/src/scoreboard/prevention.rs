@@ -1,7 +1,10 @@
 //! The reasons why a run lacks a harm that the other run, or another try, has. Each is a clause.
 
+use windtunnel_engine::client::object::OpKind;
+use windtunnel_engine::client::{Call, CallOutcome};
 use windtunnel_engine::kernel::Span;
 use windtunnel_engine::nats::api::AckPolicy;
+use windtunnel_engine::world::Input;
 use windtunnel_engine::world::results::{
     ConsumerLog, Count, Placement, RemovalCause, TrackedMessage,
 };
@@ -65,4 +68,19 @@ pub(super) fn delivered_once(run: &SettledRun) -> Option<&'static str> {
         return None;
     }
     Some("each ack arrives before the consumer would deliver its message again")
+}
+
+/// Explains a run without orphaned chunks, if every upload that the user has begun has stored its object.
+pub(super) fn complete_uploads(run: &SettledRun) -> Option<&'static str> {
+    let is_put = |call: &Call| matches!(call, Call::Object(it) if it.act == OpKind::Put);
+    let inputs = run.source.run.inputs.iter();
+    let begun = inputs.filter(|it| matches!(&it.input, Input::Call { call, .. } if is_put(call)));
+    let ops = run.world.clients().flat_map(|(.., client)| client.ops()).map(|(_, op)| op);
+    let ended = ops.filter(|op| {
+        op.started >= run.results.start
+            && is_put(&op.call)
+            && matches!(op.outcome.as_deref(), Some(CallOutcome::Object(Ok(_))))
+    });
+    let begun = begun.count();
+    (begun > 0 && ended.count() == begun).then_some("the upload is completed")
 }

@@ -18,13 +18,13 @@ use crate::settled::SettledRun;
 const MAX_LISTED: usize = 3;
 
 pub(super) fn failures(run: &SettledRun) -> Readings {
-    let apps = failed_requests(&run.world).into_iter().map(|(app, _)| run.world.name(app));
+    let apps = failed_requests(&run.world).into_iter().map(|it| run.world.name(it.app));
     sums(apps.map(|app| (RowSubject::App(app.into()), 1)))
 }
 
 /// Returns the moment just after the last failed request was made.
 pub(super) fn last_failure(run: &SettledRun) -> Option<HistoryPoint> {
-    let at = failed_requests(&run.world).into_iter().map(|(_, at)| at).max()?;
+    let at = failed_requests(&run.world).into_iter().map(|it| it.at).max()?;
     let input = run.source.run.inputs.iter().rfind(|logged| logged.at == at)?;
     Some(HistoryPoint { at, position: input.position + 1 })
 }

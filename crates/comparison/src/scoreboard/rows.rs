@@ -164,6 +164,8 @@ pub(super) const UNTIL_DONE: &str = "Longest time until a message was processed"
 pub(super) const AWAITING_ACK: &str = "Still waiting for an ack at the end";
 /// The label of the row for the crashes of workers whose tasks fail.
 pub(super) const WORKER_CRASHES: &str = "Worker crashes during a task";
+/// The label of the row for the user's requests that have failed.
+pub(super) const FAILED_REQUESTS: &str = "Failed requests, apart from publishes";
 
 const GONE: Wording = Wording::Flag {
     clauses: ["{name} still exists at the end", "{name} is gone at the end"],
@@ -337,7 +339,8 @@ pub(super) static ROWS: &[Row] = &[
     damage("Orphaned chunks", messages::orphaned_chunks)
         .counting_as(Rank::Duplicate, "chunk", "{is} left over from a broken upload")
         .risking("leave chunks of a broken upload behind")
-        .because(|_, _| Some("No object's metadata refers to these chunks.".to_owned())),
+        .because(|_, _| Some("No object's metadata refers to these chunks.".to_owned()))
+        .prevented_by(prevention::complete_uploads),
     damage("Undetected lock loss", |run| locks::losses_by_app(run, false))
         .told(Rank::Duplicate, LOCK_LOSS)
         .risking("lose a lock unnoticed")
@@ -370,9 +373,10 @@ pub(super) static ROWS: &[Row] = &[
         messages::removed_when_done,
         RowValue::Count(0),
     )
-    .counting(Rank::Detail, "{is} processed and later removed by a limit"),
+    .counting_as(Rank::Detail, "message", "{is} processed and later removed by a limit"),
     count(REMOVED_BY_LIMIT, messages::removed_by_limit)
-        .counting(Rank::Detail, "{is} removed by a limit"),
+        // Both copies of an order that is stored twice count.
+        .counting_as(Rank::Detail, "message", "{is} removed by a limit"),
     measure("Stored at the end", messages::held)
         .told(Rank::Detail, Wording::Value("{name} holds {} at the end"))
         .because(causes::retention),
@@ -405,8 +409,9 @@ pub(super) static ROWS: &[Row] = &[
         .because(causes::attempts),
     time("Typical publish latency", times::usual_publish, Rank::Delay, LATENCY),
     // Answers to reads, and who won a race.
-    count("Failed requests, apart from publishes", reads::failures)
+    count(FAILED_REQUESTS, reads::failures)
         .counting_as(Rank::Work, "request", "fail{s}")
+        .because(causes::failed_request)
         .seen_after(Event { words: "a request has failed", find: reads::last_failure }),
     measure("Fetched", reads::fetches).told(Rank::Answer, ANSWER),
     measure("Read", reads::gets).told(Rank::Answer, ANSWER),

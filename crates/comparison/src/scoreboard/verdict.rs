@@ -14,7 +14,7 @@ use windtunnel_what_if::kinds;
 use super::findings::{Evidence, Fact, Findings, Risk, TriedOnce, price_of};
 use super::reading::RowSubject;
 use super::recovery::{self, WHOLE_RUNS, Windows};
-use super::rows::WORKER_CRASHES;
+use super::rows::{UNTIL_DONE, WORKER_CRASHES};
 use super::sample::{CHANGED, Finding, ORIGINAL};
 use super::sight::{Sight, sight};
 use super::wording::Rank;
@@ -92,6 +92,12 @@ impl Verdict {
         if context.change.kind == kinds::FAILURE.name {
             // Whether a worker crashes is the question itself, and not its answer.
             findings.differences.retain(|finding| finding.row.label != WORKER_CRASHES);
+        }
+        if context.change.kind == kinds::PROCESSING.name
+            && findings.shared.as_ref().is_some_and(Finding::is_harm)
+        {
+            // That slower work ends later is no news beside harm that remains.
+            findings.differences.retain(|finding| finding.row.label != UNTIL_DONE);
         }
         let writer = Writer::new(runs, context, evidence);
         let mut facts = findings.ranked(evidence.is_second_part);

@@ -10,7 +10,7 @@ use windtunnel_what_if::{Change, ConfigTarget, RecordedRun, kinds};
 use super::findings::{Evidence, Risk, larger, price_of};
 use super::names::Names;
 use super::reading::{RowSubject, RowValue};
-use super::rows::{FAILED_PUBLISHES, LOCK_EXPIRY, ROWS, Row};
+use super::rows::{FAILED_PUBLISHES, FAILED_REQUESTS, LOCK_EXPIRY, ROWS, Row};
 use super::sample::{CHANGED, Finding, ORIGINAL};
 use super::times::WAIT_RESOLUTION;
 use super::wording::{Nouns, Rank, Wording};
@@ -172,6 +172,8 @@ impl<'a> Writer<'a> {
             None
         } else if self.evidence.is_second_part {
             Some("In both runs, the second part makes publishing fail: the sender gets no ack.")
+        } else if self.runs.iter().all(|run| run.results.count(Count::StoredAnyway) == 0) {
+            Some("But in both, at least one publish gets no ack, and is not stored.")
         } else {
             Some("But in both, at least one publish gets no ack.")
         }
@@ -423,6 +425,10 @@ impl<'a> Writer<'a> {
                 count(changed, self.noun),
                 grouped(original)
             ));
+        }
+        // In a question with one part, a warning has the request and its cause.
+        if finding.row.label == FAILED_REQUESTS && !self.evidence.is_second_part {
+            return None;
         }
         let cause_in = |run| self.cause_in(run, finding.row, &finding.subject);
         match finding.worse {

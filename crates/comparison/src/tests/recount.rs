@@ -161,7 +161,7 @@ fn recount(sentence: &str, run: &SettledRun) -> Option<String> {
             messages().filter(|it| it.is_terminated).count().to_string()
         }
         () if has("request") => {
-            let apps = failed_requests(world).into_iter().map(|(app, _)| world.name(app));
+            let apps = failed_requests(world).into_iter().map(|it| world.name(it.app));
             apps.filter(|app| place.is_none_or(|it| it == *app)).count().to_string()
         }
         () if has("held back") => {

@@ -65,13 +65,20 @@ fn reused_labels(sequences: &Sequences<'_>, rect: Rect) -> Option<Vec<Label>> {
         all if all == lost => format!("{} lost", grouped(lost)),
         all => format!("{} of the {} lost", grouped(lost), grouped(all)),
     };
-    let is_too_wide = lost < sequences.lost_count() && style.width(&heading) + 4.0 > rect.w;
-    let mut lines = vec![if is_too_wide { "some lost".to_owned() } else { heading }];
-    let former = format!("{} {}", if lost == 1 { "was" } else { "were" }, numbers(&range));
+    let fits = |text: &String| style.width(text) + 4.0 <= rect.w;
     let is_whole_range = range.end() - range.start() + 1 == lost;
-    if is_whole_range && rect.h >= 2.0 * LINE_HEIGHT && style.width(&former) + 4.0 <= rect.w {
-        lines.push(former);
-    }
+    let former = format!("{} {}", if lost == 1 { "was" } else { "were" }, numbers(&range));
+    let is_too_wide = lost < sequences.lost_count() && !fits(&heading);
+    let heading = if is_too_wide { "some lost".to_owned() } else { heading };
+    // The box stands before the oldest messages, which would seem to be the lost ones.
+    let numbered = format!("old {} lost", numbers(&range));
+    let lines = if is_whole_range && rect.h >= 2.0 * LINE_HEIGHT && fits(&former) {
+        vec![heading, former]
+    } else if is_whole_range && fits(&numbered) {
+        vec![numbered]
+    } else {
+        vec![heading]
+    };
     Some(stacked(lines, rect, style, Tone::Fault))
 }
 

@@ -252,8 +252,8 @@ pub static MAX_ACK_PENDING: ChangeKind = ChangeKind {
     ready: &["1", "10", "1000"],
     label: Wording::Text("with max_ack_pending {}"),
     question: Wording::Text("{thing} handed out at most {} message{s} at a time"),
-    note: "All of a consumer's workers share this limit. If it is low, fewer of them can work at once, and \
-        one missing ack holds up the rest until it comes, or its message is given up.",
+    note: "All of a consumer's workers share this limit, but it never holds back a redelivery. If it is low, \
+        one missing ack holds up the next messages until it comes, or its message is given up.",
     ..of(&consumer::MAX_ACK_PENDING, &[Consumer])
 };
 
