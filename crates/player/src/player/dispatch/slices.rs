@@ -1,5 +1,7 @@
 //! The one loop that advances the player's world, a slice at a time, and what follows each tick or command.
 
+use windtunnel_engine::kernel::Span;
+
 use crate::player::Player;
 use crate::player::command::Request;
 use crate::player::console::is_command_due;
@@ -10,6 +12,8 @@ use crate::player::runner::modes::Mode;
 
 /// The longest time a tick can advance. A longer gap does not mean a slow machine: the page was hidden.
 pub(crate) const MAX_TICK_MS: f64 = 100.0;
+/// The most virtual time by which a long block advances before the player looks at it again.
+const HURRIED_STEP: Span = Span::secs(1);
 
 impl Player {
     /// Lets screen time pass, and works for a slice. Returns true if there is more to come: then call it
@@ -88,6 +92,27 @@ impl Player {
         } else if self.runner.is_resting() && !self.is_fading() {
             self.prepare_lesson();
         }
+        if self.playback.policy().hurries_block {
+            self.runner.then("hurry", Self::hurry_long_block);
+        }
+    }
+
+    /// Goes on to the next line of a long block within the same frame. Drawing after each line would take
+    /// most of the time.
+    fn hurry_long_block(&mut self) {
+        if !self.playback.policy().hurries_block || !self.world().meter().admits_more() {
+            return;
+        }
+        if !is_command_due(&self.playback, &self.runner) {
+            let Mode::Clock(clock) = &mut self.runner.mode else { return };
+            if !self.playback.is_playing_block() || self.playback.timeline.waits_for_worker() {
+                return;
+            }
+            clock.jump_to(self.playback.world().now() + HURRIED_STEP);
+            self.continue_mode();
+            self.runner.then("react", Self::react);
+        }
+        self.runner.then("start due work", Self::start_due_work);
     }
 
     /// Takes a request of the user, and works for one slice.

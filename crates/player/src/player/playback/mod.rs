@@ -114,6 +114,7 @@ impl Playback {
             is_playground: self.playground.is_some(),
             is_directed: self.captions().is_some(),
             is_following: self.timeline.is_following(),
+            waiting_lines: self.terminal.waiting(),
             preferences: self.preferences,
         })
     }

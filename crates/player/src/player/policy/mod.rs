@@ -12,6 +12,10 @@ use timing::Timing;
 
 /// The highest speed of highlights that the page offers.
 const HIGHEST_SPEED: f64 = 4.0;
+/// The most lines of a pasted block that may wait while the current one is played for the user to watch.
+const MAX_WATCHED_LINES: usize = 20;
+/// The pace of the lines before those. The player puts its clock forward as far as each frame allows.
+const HURRIED_PACE: Pace = Pace::Clock { factor: 1.0 };
 
 /// The content of the current branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,6 +51,8 @@ pub(super) struct Situation {
     pub(super) is_directed: bool,
     /// True while the user follows one message.
     pub(super) is_following: bool,
+    /// The number of pasted lines that have not started.
+    pub(super) waiting_lines: usize,
     pub(super) preferences: Preferences,
 }
 
@@ -93,6 +99,8 @@ pub(super) struct Policy {
     // How time passes.
     pub(super) pace: Pace,
     pub(super) effects: Effects,
+    /// True if the lines of a block follow each other within one frame, because no one can watch so many.
+    pub(super) hurries_block: bool,
     pub(super) timing: Timing,
     /// False if highlights jump to their end, and no action starts an endless animation.
     pub(super) is_animated: bool,
@@ -122,9 +130,13 @@ impl Policy {
     /// Returns the policy for a situation.
     pub(super) fn new(situation: Situation) -> Self {
         let Preferences { pace, is_by_hop, reduced_motion } = situation.preferences;
+        let hurries_block = situation.content == BranchContent::FreePlay
+            && situation.waiting_lines > MAX_WATCHED_LINES;
+        let pace = if hurries_block { HURRIED_PACE } else { pace };
         let is_by_clock = matches!(pace, Pace::Clock { .. });
         let free_play = Self {
             pace,
+            hurries_block,
             effects: if is_by_clock { Effects::AnswerThenClock } else { Effects::Highlights },
             timing: Timing::FREE,
             is_animated: !reduced_motion,

@@ -112,6 +112,30 @@ fn a_block_has_the_same_inputs_at_any_frame_length_and_pace_and_with_reduced_mot
 }
 
 #[test]
+fn only_the_last_lines_of_a_long_block_take_frames_of_their_own() {
+    let block = "nats pub -J orders.new x\necho sent\n".repeat(150);
+    let mut player = open_playground("replicas");
+    player.type_text(&block);
+    let mut frames = 0;
+    while player.waiting_commands() > 20 {
+        player.tick(16.7);
+        frames += 1;
+    }
+    assert!(frames < 20, "{frames} frames");
+    player.tick(16.7);
+    assert!(player.waiting_commands() >= 18);
+
+    let block =
+        format!("{LOST_ORDERS}\n{}", "nats pub -J orders.new x --timeout 700ms\n".repeat(30));
+    let pace = Pace::Highlights { speed: 4.0 };
+    let hurried = inputs_of_block(open_playground("replicas"), &block, pace, false, 100.0);
+    let start = block.lines().take(20).collect::<Vec<_>>().join("\n");
+    let watched = inputs_of_block(open_playground("replicas"), &start, pace, false, 100.0);
+    assert!(watched.len() > 10);
+    assert_eq!(hurried[..watched.len()], watched);
+}
+
+#[test]
 fn a_line_starts_20_ms_after_a_fault_and_exactly_at_the_end_of_a_sleep() {
     let block = "fault crash n1\nfault crash n2\nsleep 3\nfault restart n1";
     let pace = Pace::Clock { factor: 1.0 };

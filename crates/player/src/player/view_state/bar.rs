@@ -271,7 +271,7 @@ fn build(
         step: None,
         can_undo: !playback.undo.is_empty(),
         can_redo: playback.undo.can_redo(),
-        pace: policy.pace,
+        pace: playback.preferences.pace,
         events,
         branches: branches(playback),
         at_rest: paused.at_rest,

@@ -64,6 +64,11 @@ impl Clock {
         self.unchecked_ms += ms;
     }
 
+    /// Lets virtual time pass without any screen time.
+    pub(crate) const fn jump_to(&mut self, time: Time) {
+        self.time = time;
+    }
+
     /// Restarts the time that the user has for reading the answer to an action.
     pub(crate) const fn hold_answer(&mut self) {
         self.answer_ms = 0.0;
