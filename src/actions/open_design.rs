@@ -19,7 +19,7 @@ use crate::state::drafts::{Drafts, NEW_DRAFT};
 use crate::state::handle::PlayerHandle;
 use crate::state::loader::Loader;
 use crate::state::panels::Panels;
-use crate::state::slices::yield_to_browser;
+use crate::state::slices::pause;
 use crate::widgets::dialog::Dialog;
 use crate::widgets::translation::phrase;
 
@@ -80,7 +80,7 @@ impl DesignOpener {
         spawn_local(async move {
             // A notice needs a stage, and the page's own content would replace the design.
             while loader.loading.get_untracked() {
-                yield_to_browser().await;
+                pause().await;
             }
             if let Err(why) = loader.open_design(playground, Some(drafts)).await {
                 self.player.dispatch(PlayerCommand::ShowNotice(why));

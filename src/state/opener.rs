@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use windtunnel_model::{Busy, rounded};
 use windtunnel_player::{OpenError, Opened, Opening, SessionSource};
 
-use super::slices::{now_ms, work_briefly, yield_to_browser};
+use super::slices::{now_ms, pause, work_briefly, yield_to_browser};
 use crate::widgets::translation::phrase;
 
 /// The time after which the progress is shown, in milliseconds.
@@ -25,7 +25,7 @@ impl Opener {
     /// Opens something. If the user stops that, the result has the run so far, if there is any.
     pub(crate) async fn open(self, source: SessionSource) -> Result<Opened, OpenError> {
         while self.current.with_value(Option::is_some) {
-            yield_to_browser().await;
+            pause().await;
         }
         // The clock is read at every step, and `Date.now` is the cheapest clock to reach from here.
         self.current.set_value(Some(Opening::new(source).with_clock(|| Date::now() as u64)));

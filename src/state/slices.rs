@@ -1,7 +1,11 @@
 //! Long work beside the stage: it is done in slices, and the browser gets its turn between them.
 
 use gloo_timers::future::TimeoutFuture;
+use js_sys::Promise;
 use leptos::prelude::window;
+use wasm_bindgen::JsValue;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::MessageChannel;
 use windtunnel_engine::kernel::Job;
 
 /// The time of work after which the browser gets its turn, in milliseconds.
@@ -38,7 +42,18 @@ pub(crate) async fn run_job<T>(mut job: Job<T>, mut goes_on: impl FnMut() -> boo
     }
 }
 
-/// Lets the browser draw, and handle what the user has done.
+/// Lets the browser draw, and handle what the user has done. A timer would make the work wait 4 ms each time,
+/// and a second in a hidden tab.
 pub(crate) async fn yield_to_browser() {
+    let Ok(channel) = MessageChannel::new() else { return pause().await };
+    let arrival = Promise::new(&mut |resolve, _| channel.port1().set_onmessage(Some(&resolve)));
+    if channel.port2().post_message(&JsValue::NULL).is_ok() {
+        _ = JsFuture::from(arrival).await;
+    }
+    channel.port1().close();
+}
+
+/// Waits between two looks at work that something else does.
+pub(crate) async fn pause() {
     TimeoutFuture::new(0).await;
 }

@@ -11,7 +11,7 @@ use windtunnel_lesson::solutions::{Progress, SolutionCheck};
 use windtunnel_lesson::third_party::Finding;
 
 use crate::browser::programs::{SandboxModule, Worker, WorkerEvent, load};
-use crate::state::slices::{now_ms, work_briefly, yield_to_browser};
+use crate::state::slices::{now_ms, pause, work_briefly};
 
 /// Returns the errors of a lesson's solutions. `goes_on` is asked after each turn of the browser; once it
 /// returns false, there is no result.
@@ -35,7 +35,7 @@ pub(super) async fn run(lesson: Arc<Lesson>, goes_on: impl Fn() -> bool) -> Opti
         for command in commands {
             execute(command, &mut running, workers).await;
         }
-        yield_to_browser().await;
+        pause().await;
     }
     for worker in running.values() {
         worker.terminate();

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use super::{PlayerHandle, PlayerState};
 use crate::browser::host::request_visible_frame;
-use crate::state::slices::{now_ms, yield_to_browser};
+use crate::state::slices::{now_ms, pause};
 
 /// The most time that one animation frame plays, in milliseconds. A longer gap means that the page was
 /// hidden.
@@ -65,7 +65,7 @@ impl PlayerHandle {
     /// frames.
     pub(crate) async fn finish_work(self) {
         while self.state.with_value(|state| state.player.runner().is_working()) {
-            yield_to_browser().await;
+            pause().await;
             self.state.update_value(|state| _ = state.player.tick(0.0));
             self.refresh();
         }

@@ -7,7 +7,7 @@ use windtunnel_lesson::saved_run::SavedRun;
 use windtunnel_query::outages::grid::Grid;
 
 use super::{PlayerHandle, PlayerState};
-use crate::state::slices::{work_briefly, yield_to_browser};
+use crate::state::slices::{pause, work_briefly, yield_to_browser};
 
 impl PlayerHandle {
     /// Gives the what-if a command, and starts its work in the background if there is any.
@@ -84,6 +84,9 @@ impl PlayerHandle {
             }
             self.refresh_what_if();
             self.command_workers();
+            if self.state.try_with_value(|state| state.what_if.waits_for_worker()) == Some(true) {
+                pause().await;
+            }
         }
         self.state.update_value(|state| state.working = false);
         self.refresh();

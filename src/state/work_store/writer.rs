@@ -9,7 +9,7 @@ use windtunnel_player::saved::EntryWrite;
 use super::database::{self, Refused};
 use super::journal;
 use crate::browser::storage::request_persistence;
-use crate::state::slices::yield_to_browser;
+use crate::state::slices::pause;
 
 /// The end of a write.
 pub(in crate::state) enum Outcome {
@@ -90,7 +90,7 @@ impl Writer {
     /// Waits until all writes have ended.
     pub(in crate::state) async fn flush(self) {
         while !self.queue.read_value().is_empty() {
-            yield_to_browser().await;
+            pause().await;
         }
     }
 
