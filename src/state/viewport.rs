@@ -41,17 +41,6 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
         if hints.width < 1.0 || hints.height < 1.0 {
             return;
         }
-        // Menus end at `--stage-bottom`, so that they do not cover the caption.
-        if let Some(body) = document().body() {
-            let bottom = format!("{}px", stage.get_bounding_client_rect().bottom());
-            let _ = web_sys::HtmlElement::style(&body).set_property("--stage-bottom", &bottom);
-            // A long caption grows, and the menu of the playback bar opens above it.
-            if let Some(caption) = document().query_selector(".caption").ok().flatten() {
-                let height = format!("{}px", caption.get_bounding_client_rect().height());
-                let _ = web_sys::HtmlElement::style(&body)
-                    .set_property("--shown-caption-height", &height);
-            }
-        }
         if let Some(diagram) = diagram.get_untracked() {
             hints.diagram_width = f64::from(diagram.client_width());
             hints.diagram_height = f64::from(diagram.client_height());
@@ -62,6 +51,7 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
         {
             hints.timeline_width = f64::from(timeline.client_width());
         }
+        tell_menus_their_room(&stage);
         hints.is_presented = player.presenting.get_untracked();
         if hints.is_presented {
             let zoom = presentation_zoom();
@@ -85,6 +75,22 @@ pub(crate) fn watch(player: PlayerHandle, elements: Elements) {
     for element in [stage, diagram, timeline] {
         // Measures in the next frame: changing the layout inside the observer could make it loop.
         use_resize_observer(element, move |_, _| request_animation_frame(measure));
+    }
+}
+
+/// Menus end at `--stage-bottom`, so that they do not cover the caption. A long caption grows, and the menu
+/// of the playback bar opens above it.
+///
+/// Each measurement after a change of these properties would make the browser lay the whole page out again.
+fn tell_menus_their_room(stage: &web_sys::Element) {
+    let Some(body) = document().body() else { return };
+    let bottom = stage.get_bounding_client_rect().bottom();
+    let caption = document().query_selector(".caption").ok().flatten();
+    let caption_height = caption.map(|it| it.get_bounding_client_rect().height());
+    let style = web_sys::HtmlElement::style(&body);
+    let _ = style.set_property("--stage-bottom", &format!("{bottom}px"));
+    if let Some(height) = caption_height {
+        let _ = style.set_property("--shown-caption-height", &format!("{height}px"));
     }
 }
 
