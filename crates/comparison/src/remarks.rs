@@ -97,7 +97,15 @@ pub(crate) fn sequel(
         }
         let words = short(&describe_input(&input), MAX_LABEL_CHARS);
         actions.push(match (obstacles(script, repeated, *index), &input) {
-            ([None, None], _) => (words, None),
+            ([None, None], _) => match moved_input(repeated, *index) {
+                // Words that name a role are true of both runs, but a name is not.
+                Some(moved)
+                    if script.run.inputs.get(*index).is_some_and(|it| it.input == input) =>
+                {
+                    (format!("{words} ({}, {} instead)", names[1], describe_input(moved)), None)
+                }
+                _ => (words, None),
+            },
             ([None, Some(_)], _) => (words, Some(&names[0])),
             ([Some(_), None], _) => (words, Some(&names[1])),
             (_, Input::Restart { process }) => {
@@ -161,6 +169,14 @@ pub(crate) fn displaced_action(run: &RecordedRun, longer: &Repeated) -> Option<S
             "The later step {} no longer happens: at that moment, {why}.",
             action_words(run, remark)?
         )),
+        _ => None,
+    })
+}
+
+/// Returns the input that an action has become in the changed run, if it has followed a role there.
+fn moved_input(repeated: &Repeated, action: usize) -> Option<&Input> {
+    repeated.remarks.iter().find_map(|remark| match &remark.kind {
+        RemarkKind::Moved(input) if remark.action == Some(action) => Some(input),
         _ => None,
     })
 }

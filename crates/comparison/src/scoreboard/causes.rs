@@ -398,7 +398,21 @@ pub(super) fn retention(run: &SettledRun, subject: &RowSubject) -> Option<String
         return None;
     }
     let removed = count(removed, "message");
-    Some(format!("The stream has removed {removed} that no consumer needed any more."))
+    let stream = run.world.stream_at(key)?;
+    let mut feeds = run.world.sourcings();
+    feeds.retain(|it| {
+        it.origin_cluster == Some(stream.cluster) && it.sourcing.origin() == stream.name
+    });
+    let is_copied = !feeds.is_empty()
+        && feeds.iter().all(|it| it.behind == 0)
+        && run.results.count(Count::Missed) == 0;
+    let copies = is_copied.then(|| {
+        "A mirror or source reads through a consumer too, and has missed nothing.".to_owned()
+    });
+    Some(joined(
+        format!("The stream has removed {removed} that no consumer needed any more."),
+        copies,
+    ))
 }
 
 /// Says which stream is out of service in `world` but not in `other`, and why.

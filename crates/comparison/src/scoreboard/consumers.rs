@@ -61,6 +61,25 @@ pub(super) fn redelivered(run: &SettledRun) -> Readings {
     })
 }
 
+/// Counts the messages that no worker has finished, because an ack for another domain has ended them.
+pub(super) fn acked_by_mistake(run: &SettledRun) -> Readings {
+    let mut mistakes = Vec::new();
+    let places = run.messages().flat_map(|message| &message.placements);
+    for stream in places.map(|place| &place.stream).collect::<BTreeSet<_>>() {
+        for log in run.world.consumer_logs(stream) {
+            for (id, deliveries) in log.deliveries_from(0) {
+                if deliveries.end.is_some_and(|end| end.meant_for.is_some())
+                    && let Some((_, message)) = run.world.tracked_at(stream, id.seq, id.at)
+                    && message.times_done(&log.key) == 0
+                {
+                    mistakes.push((RowSubject::Stream(stream.address()), 1));
+                }
+            }
+        }
+    }
+    sums(mistakes)
+}
+
 pub(super) fn crashes(run: &SettledRun) -> Readings {
     let apps = run.world.clients().filter_map(|(.., client)| client.app());
     sums(apps.map(|app| (RowSubject::Run, app.counters().crashes)))

@@ -123,7 +123,10 @@ impl Findings {
         }
         Self {
             differences,
-            shared: shared.into_iter().min_by_key(|finding| finding.rank),
+            // That a message is processed says more than that it is confirmed.
+            shared: shared
+                .into_iter()
+                .min_by_key(|it| (it.rank, it.row.label == Count::Acknowledged.label())),
             risk: risks.into_iter().min_by_key(|risk| (!risk.can_differ, risk.row.rank)),
         }
     }
@@ -131,6 +134,17 @@ impl Findings {
     /// Returns whether no difference holds in every try, and no harm differs in any.
     pub(super) fn are_alike(&self) -> bool {
         self.differences.is_empty() && self.risk.as_ref().is_none_or(|risk| !risk.can_differ)
+    }
+
+    /// Returns the harm of both runs that is as serious as the one which the change lessens in the same place.
+    pub(super) fn remaining_harm(&self, main: &Finding) -> Option<&Finding> {
+        self.shared.as_ref().filter(|it| {
+            it.is_harm()
+                && main.worse == Some(ORIGINAL)
+                && main.rank <= Rank::Work
+                && it.rank <= main.rank
+                && it.subject == main.subject
+        })
     }
 
     /// Returns the most important difference, what both runs share and the risk, in the order of an answer.
@@ -207,8 +221,13 @@ pub(super) fn price_of<'a>(main: &Finding, differences: &'a [Finding]) -> Option
     };
     // A message that still waits for its ack will be delivered again, so its duplicate is only postponed.
     let is_postponed = |it: &Finding| main.rank == Rank::Duplicate && it.row.label == AWAITING_ACK;
+    // A retry buys an ack at the risk of a duplicate.
+    let is_unconfirmed = |it: &Finding| {
+        main.row.label == Count::StoredTwice.label() && it.row.label == Count::Unanswered.label()
+    };
     let mut prices = differences.iter().filter(|it| {
-        let is_trouble = (it.rank <= Rank::Work && !is_overtaken(it)) || is_postponed(it);
+        let is_trouble =
+            (it.rank <= Rank::Work && !is_overtaken(it)) || is_postponed(it) || is_unconfirmed(it);
         (it.worse == Some(favoured) && is_trouble) || is_removal(it)
     });
     let first = prices.next()?;

@@ -7,6 +7,7 @@ use windtunnel_engine::world::bucket::{BucketKind, ObjectStore};
 use windtunnel_engine::world::results::{
     Count, HistoryPoint, PublishOutcome, RemovalCause, StreamAddress, TrackedMessage,
 };
+use windtunnel_query::streams::repeats::Repeats;
 
 use super::locks;
 use super::reading::{Readings, RowSubject, RowValue, sums, total};
@@ -36,6 +37,16 @@ pub(super) fn by_stream(run: &SettledRun, count: Count) -> Readings {
     let readings = sums(parts.chain([(RowSubject::Run, unknown)]));
     let is_routine = matches!(count, Count::Acknowledged | Count::Rejected | Count::StillOpen);
     if is_routine { without_stores(without_locks(run, readings)) } else { readings }
+}
+
+/// Returns whether a message in the row with this label was stored or processed more than twice in any run.
+pub(super) fn has_many_copies(runs: [&SettledRun; 2], label: &str) -> bool {
+    runs.into_iter().any(|SettledRun { world, .. }| {
+        world.harms().filter(|harm| harm.kind.count.label() == label).any(|harm| {
+            Repeats::within(world, &harm.kind.stream, harm.kind.count, &(0..=u64::MAX))
+                != Repeats::AtMostTwo
+        })
+    })
 }
 
 pub(super) fn last_rejection(run: &SettledRun) -> Option<HistoryPoint> {

@@ -84,3 +84,15 @@ pub(super) fn complete_uploads(run: &SettledRun) -> Option<&'static str> {
     let begun = begun.count();
     (begun > 0 && ended.count() == begun).then_some("the upload is completed")
 }
+
+/// Explains a run that has lost nothing although a server has failed, if every stream has kept its majority.
+pub(super) fn kept_by_majority(run: &SettledRun) -> Option<&'static str> {
+    let world = &run.world;
+    world.last_fault(|a, b| a == b && world.server(a).is_some())?;
+    let streams = world.streams();
+    let is_kept = run.results.count(Count::Lost) + run.results.count(Count::LostButCopied) == 0
+        && run.setbacks.lost_majorities.is_empty()
+        && !streams.is_empty()
+        && streams.iter().all(|it| it.replicas.len() > 1);
+    is_kept.then_some("a majority of the replicas keeps running, and still has the messages")
+}

@@ -291,7 +291,8 @@ pub(super) static ROWS: &[Row] = &[
     results!(damage, Lost)
         .counting(Rank::Loss, "{is} lost")
         .risking("lose {a message}")
-        .because(causes::loss),
+        .because(causes::loss)
+        .prevented_by(prevention::kept_by_majority),
     results!(damage, LostButCopied)
         .counting(Rank::Loss, "survive{s} only in a copy")
         .risking("keep {a message} only in a copy"),
@@ -307,16 +308,20 @@ pub(super) static ROWS: &[Row] = &[
         .counting(Rank::Loss, "{is} removed before being processed")
         .risking("remove {a message} before it is processed")
         .because(causes::removed_undone),
+    // The results count such a message only if its stream removes it.
+    row(Group::Total, "Acknowledged by mistake", consumers::acked_by_mistake, RowValue::Count(0))
+        .counting(Rank::Loss, "{is} acknowledged by mistake and never processed")
+        .risking("leave {a message} unprocessed after an ack that was meant for another"),
     results!(damage, Missed)
         .counting(Rank::Loss, "{is} missing from a copy")
         .risking("leave {a message} out of a copy"),
     results!(damage, DoneTwice)
-        .counting(Rank::Duplicate, "{is} processed twice")
+        .counting(Rank::Duplicate, "{is} processed {twice}")
         .risking("process {a message} twice")
         .because(causes::done_twice)
         .prevented_by(prevention::delivered_once),
     results!(damage, StoredTwice)
-        .counting(Rank::Duplicate, "{is} stored twice")
+        .counting(Rank::Duplicate, "{is} stored {twice}")
         .risking("store {a message} twice")
         .because(causes::retry)
         .prevented_by(prevention::stored_once),

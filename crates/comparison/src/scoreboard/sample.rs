@@ -201,8 +201,17 @@ fn effect(
     }
     if !row.wording.is_total() {
         let is_changed = |subject: &RowSubject| changes.iter().any(|it| it.1 == subject);
+        let growth =
+            |run: usize, subject| match (value(&before[run], subject), value(&after[run], subject))
+            {
+                (RowValue::Count(old), RowValue::Count(new)) => new.checked_sub(old),
+                _ => None,
+            };
+        // If both counts grow by the same number, their difference is that of the first part.
+        let grows_alike =
+            |it| growth(ORIGINAL, it).is_some_and(|own| Some(own) == growth(CHANGED, it));
         let mut effect: [Readings; 2] = Default::default();
-        for subject in subjects.into_iter().filter(|it| is_changed(it)) {
+        for subject in subjects.into_iter().filter(|it| is_changed(it) && !grows_alike(*it)) {
             for run in [ORIGINAL, CHANGED] {
                 effect[run].insert(subject.clone(), value(&after[run], subject));
             }

@@ -54,6 +54,8 @@ pub(crate) struct Verdict {
     troubled: Vec<(usize, String)>,
     /// True if the runs, or else their second parts, have no difference and no harm.
     is_uneventful: bool,
+    /// True if `price` is the harm that both runs have.
+    has_told_shared: bool,
     /// True if the runs differ in nothing that a row measures.
     has_no_effect: bool,
 }
@@ -191,7 +193,7 @@ impl Verdict {
             match fact {
                 // If both runs have stopped, less of anything is no advantage.
                 Fact::Difference(it) if !are_both_stopped => self.details.push(writer.sentence(it)),
-                Fact::Shared(it) if it.is_harm() => {
+                Fact::Shared(it) if it.is_harm() && !self.has_told_shared => {
                     let is_to_come = self
                         .sight
                         .as_ref()
@@ -239,6 +241,9 @@ impl Verdict {
         // The run that the difference favours is marked with its price.
         let price_in = |run: usize| price.filter(|_| main.worse != Some(run));
         let escape = writer.lucky_escape(main).or_else(|| writer.unnoticed_outage(main));
+        let remaining =
+            findings.remaining_harm(main).filter(|_| price.is_none() && escape.is_none());
+        let escape = escape.or(remaining.map(|harm| writer.remaining(harm)));
         let has_escaped = escape.is_some();
         let mark = |run: usize| match price_in(run) {
             Some(price) => Mark { tone: MarkTone::Bad, ..writer.mark(price, run) },
@@ -250,6 +255,7 @@ impl Verdict {
                 .map(|price| writer.but(price))
                 .or(escape)
                 .or_else(|| writer.earlier_price(main)),
+            has_told_shared: remaining.is_some(),
             marks: Some([ORIGINAL, CHANGED].map(mark)),
             marked: [ORIGINAL, CHANGED]
                 .map(|run| marked_entity(price_in(run).unwrap_or(main), runs, run)),

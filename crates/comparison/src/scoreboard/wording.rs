@@ -68,6 +68,8 @@ pub(super) struct Nouns<'a> {
     pub(super) subject: &'a str,
     /// The words for `{by}`, if only some of a stream's consumers are harmed: " by billing".
     pub(super) by: &'a str,
+    /// The words for `{twice}`: "more than once" if a message has more than two copies.
+    pub(super) twice: &'a str,
     /// True if a count is that of the subject alone, which a reader could not know.
     pub(super) names_subject: bool,
     /// True if a count comes on top of an earlier one: "1 more order".
@@ -84,6 +86,7 @@ impl Nouns<'_> {
         text.replace("{a message}", &format!("{article} {}", self.message))
             .replace("{message}", self.message)
             .replace("{by}", self.by)
+            .replace("{twice}", self.twice)
             .replace("{name}", self.subject)
     }
 }
@@ -178,9 +181,10 @@ impl Wording {
     /// Returns the words for harm of any amount: "lost".
     pub(super) fn plate_of_risk(self) -> String {
         match self {
-            Self::Count { predicate, .. } => {
-                agree(&predicate.replace("{is} ", "").replace("{by}", ""), 1)
-            }
+            Self::Count { predicate, .. } => agree(
+                &predicate.replace("{is} ", "").replace("{by}", "").replace("{twice}", "twice"),
+                1,
+            ),
             Self::Times { plate, .. } | Self::Flag { plates: [_, plate], .. } => plate.to_owned(),
             _ => String::new(),
         }

@@ -334,7 +334,14 @@ impl<'a> Writer<'a> {
     }
 
     const fn nouns<'b>(&self, subject: &'b str) -> Nouns<'b> {
-        Nouns { message: self.noun, subject, by: "", names_subject: false, is_further: false }
+        Nouns {
+            message: self.noun,
+            subject,
+            by: "",
+            twice: "twice",
+            names_subject: false,
+            is_further: false,
+        }
     }
 
     fn with_nouns(
@@ -358,6 +365,11 @@ impl<'a> Writer<'a> {
         let subject = self.names.full_name(subject);
         let nouns = Nouns {
             by: &by,
+            twice: if messages::has_many_copies(self.runs, finding.row.label) {
+                "more than once"
+            } else {
+                "twice"
+            },
             names_subject,
             is_further: finding.is_further,
             ..self.nouns(&subject)
@@ -380,6 +392,11 @@ impl<'a> Writer<'a> {
     pub(super) fn shared(&self, finding: &Finding, is_to_come: bool) -> String {
         let start = if is_to_come { "Later in both runs" } else { "In both runs" };
         format!("{start}, {}.", self.clause(finding, ORIGINAL))
+    }
+
+    /// Returns the sentence for harm that a change does not cure, although it looks like a cure.
+    pub(super) fn remaining(&self, harm: &Finding) -> String {
+        format!("But in both runs, {}.", self.clause(harm, ORIGINAL))
     }
 
     /// Returns the cause of a value that both runs have, or else the cause in each.

@@ -57,6 +57,7 @@ const PUBLISHES: [(&str, Count); 3] = [
 /// none for words that this test does not know.
 fn recount(sentence: &str, run: &SettledRun) -> Option<String> {
     let SettledRun { world, results, .. } = run;
+    let sentence = &sentence.replace("more than once", "twice");
     let (words, place) = without_place(sentence);
     let words = words.as_str();
     let is_there = |key: &StreamKey| {
@@ -265,7 +266,8 @@ fn states(half: &str, value: &str) -> bool {
 
 /// Checks a sentence against both runs. Returns false if it has words that cannot be recounted.
 fn check(verdict: &Verdict, runs: [&SettledRun; 2]) -> Result<bool, String> {
-    let (sentence, _) = &without_place(&verdict.sentence);
+    let told = verdict.sentence.replace("more than once", "twice");
+    let (sentence, _) = &without_place(&told);
     let answer = format!(
         "{sentence} {} {}",
         verdict.price.as_deref().unwrap_or(""),
@@ -298,7 +300,7 @@ fn check(verdict: &Verdict, runs: [&SettledRun; 2]) -> Result<bool, String> {
     }
     let Some((changed, original)) = sentence.split_once(" instead of ") else { return Ok(true) };
     for (half, run) in [original, changed].into_iter().zip(runs) {
-        let Some(value) = recount(&verdict.sentence, run) else { return Ok(false) };
+        let Some(value) = recount(&told, run) else { return Ok(false) };
         if !states(half, &value) {
             return Err(format!("“{half}” should be {value}"));
         }

@@ -58,8 +58,8 @@ pub static FAULT_KIND: ChangeKind = ChangeKind {
     ready: &WAY_DOWN_NAMES,
     label: Wording::Text("with a {} instead"),
     question: Wording::Text("{thing} had been a {}"),
-    note: "A shutdown flushes the files, and lets a leader hand over. Files survive a crash, but a power \
-        cut erases what is not flushed. However a server goes down, it remains a member of its streams.",
+    note: "A shutdown flushes the files, and lets a leader hand over. Files survive a crash, a power cut \
+        erases what is not flushed, and a disk loss erases everything.",
     scope: Scope::Run { thing: Thing::Fault, visit: set_kind },
 };
 

@@ -104,9 +104,9 @@ pub(super) fn lost_streams(
         let style = TextStyle::Name;
         let texts = [
             format!(
-                "{} is lost, along with its {}: no server has a replica",
+                "{} is lost, along with {}: no server has it",
                 key.name,
-                count(lost.len() as u64, "message")
+                count(lost.len() as u64, "acknowledged message")
             ),
             format!("{} is lost: no server has it", key.name),
         ];
