@@ -135,7 +135,6 @@ pub(crate) fn sequel(
             let caption = short(caption.trim_end_matches('.'), MAX_LABEL_CHARS);
             ("earlier", format!(" (in the original, just after “{caption}”)"))
         }
-        Some(_) if added.first() == Some(&0) => ("at the start", String::new()),
         Some(_) => ("earlier", String::new()),
     };
     let clauses = short(&clauses.join(", then "), 2 * MAX_LABEL_CHARS);
@@ -165,8 +164,8 @@ pub(crate) fn is_idle_sequel(script: &Script, repeated: &Repeated, added: &[usiz
 /// Returns the sentence for the first action of a run that is left out once the user's have been added.
 pub(crate) fn displaced_action(run: &RecordedRun, longer: &Repeated) -> Option<String> {
     longer.remarks.iter().find_map(|remark| match &remark.kind {
-        RemarkKind::Skipped(why) => Some(format!(
-            "The later step {} no longer happens: at that moment, {why}.",
+        RemarkKind::Skipped(_) => Some(format!(
+            "The later step {} is then no longer possible.",
             action_words(run, remark)?
         )),
         _ => None,

@@ -229,7 +229,16 @@ pub(super) fn attempts(run: &SettledRun, _: &RowSubject) -> Option<String> {
 
 /// Says why messages were last delivered again, if all have the same reason.
 fn redelivery(world: &World, messages: &[&TrackedMessage]) -> Option<String> {
-    let reason = common_reason(messages, |message| {
+    let them = if messages.len() == 1 { "it" } else { "them" };
+    Some(format!(
+        "{}, so the consumer delivered {them} again.",
+        redelivery_reason(world, messages)?
+    ))
+}
+
+/// Returns that reason, as a sentence without a full stop.
+pub(super) fn redelivery_reason(world: &World, messages: &[&TrackedMessage]) -> Option<String> {
+    common_reason(messages, |message| {
         let mut reasons = Vec::new();
         for place in &message.placements {
             let logs = world.consumer_logs(&place.stream);
@@ -245,9 +254,16 @@ fn redelivery(world: &World, messages: &[&TrackedMessage]) -> Option<String> {
             [RedeliveryReason::Nak { .. }] => Some("A worker sent a nak".to_owned()),
             _ => None,
         }
-    })?;
-    let them = if messages.len() == 1 { "it" } else { "them" };
-    Some(format!("{reason}, so the consumer delivered {them} again."))
+    })
+}
+
+/// Explains a lock that its holder has lost without noticing.
+pub(super) fn unnoticed_lock_loss(run: &SettledRun, _: &RowSubject) -> Option<String> {
+    let writer = locks::intruder(run).map(|app| format!("{app} has deleted or changed that key."));
+    Some(joined(
+        "Its key is gone while the app still believes that it holds the lock.".to_owned(),
+        writer,
+    ))
 }
 
 /// Explains the time until another app has got a lock, or why none has.
@@ -257,7 +273,14 @@ pub(super) fn takeover(run: &SettledRun, _: &RowSubject) -> Option<String> {
     }
     let [lock] = &locks::find(run)[..] else { return None };
     if lock.takeover.is_none() {
-        return Some(format!("{} is running, and remains the only owner.", lock.last_owner));
+        let owner = &lock.last_owner;
+        return Some(match lock.regained_after {
+            Some(ttl) => format!(
+                "{owner} loses it too: its key expires after {}, and it then wins a new race.",
+                spoken(ttl)
+            ),
+            None => format!("{owner} is running, and remains the only owner."),
+        });
     }
     Some(format!(
         "The old owner's key first has to expire, after its TTL of {}.",

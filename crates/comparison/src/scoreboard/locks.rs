@@ -30,12 +30,24 @@ pub(super) struct Lock {
     pub(super) takeover: Option<(Time, Time)>,
     /// The TTL after which that last write has expired, if it has.
     pub(super) expiry: Option<Span>,
+    /// The TTL after which an owner's key has expired before the same app wrote it again, if that happened.
+    pub(super) regained_after: Option<Span>,
 }
 
 /// A write of an elector.
 struct Write<'a> {
     app: &'a Arc<str>,
     message: &'a TrackedMessage,
+}
+
+impl Write<'_> {
+    /// Returns the TTL after which it has expired, if it has.
+    fn expiry(&self) -> Option<Span> {
+        match self.message.originals().next()?.removal.as_ref()?.cause {
+            RemovalCause::Limit(Limit::Age(ttl) | Limit::Ttl(ttl)) => Some(ttl),
+            _ => None,
+        }
+    }
 }
 
 /// The loss of a lock by an app that was trying to renew it.
@@ -61,14 +73,10 @@ pub(super) fn find(run: &SettledRun) -> Vec<Lock> {
     for ((stream, _), writes) in by_key {
         let Some((first, last)) = writes.first().zip(writes.last()) else { continue };
         let handover = writes.iter().zip(&writes[1..]).find(|(old, new)| old.app != new.app);
-        let removal =
-            handover.and_then(|(old, _)| old.message.originals().next()?.removal.as_ref());
-        let expiry = match removal.map(|it| it.cause) {
-            Some(RemovalCause::Limit(Limit::Age(ttl) | Limit::Ttl(ttl))) => Some(ttl),
-            _ => None,
-        };
+        let mut renewals = writes.iter().zip(&writes[1..]).filter(|(old, new)| old.app == new.app);
         locks.push(Lock {
-            expiry,
+            expiry: handover.and_then(|(old, _)| old.expiry()),
+            regained_after: renewals.find_map(|(old, _)| old.expiry()),
             stream,
             first_owner: Arc::clone(first.app),
             last_owner: Arc::clone(last.app),
@@ -105,6 +113,15 @@ pub(super) fn stopped_owner(run: &SettledRun) -> Option<Arc<str>> {
     let is_stopped = |app: &str| run.world.process(app).is_some_and(|it| !run.world.is_up(it));
     let lock = find(run).into_iter().find(|it| it.takeover.is_none() && is_stopped(&it.last_owner));
     Some(lock?.last_owner)
+}
+
+/// Returns an app that is no elector, and has written to the key of a lock.
+pub(super) fn intruder(run: &SettledRun) -> Option<&Arc<str>> {
+    let (writes, electors) = (writes(run), electors(&run.world));
+    let is_lock =
+        |message: &&TrackedMessage| writes.iter().any(|it| it.message.subject == message.subject);
+    let stored = run.messages().filter(|it| it.originals().next().is_some()).filter(is_lock);
+    stored.filter_map(|it| it.client.as_ref()).find(|app| !electors.contains(&&***app))
 }
 
 /// Counts the losses of each app that it has noticed, or the others.

@@ -38,6 +38,17 @@ pub(super) fn takeover(runs: [&SettledRun; 2], windows: &Windows) -> Option<Stri
     Some(causes::joined(format!("In both, {owner} takes over the lock."), cause))
 }
 
+/// Says why both runs have delivered messages again, if that has the same reason.
+pub(super) fn redelivery(runs: [&SettledRun; 2], windows: &Windows) -> Option<String> {
+    let [reason, other] = [ORIGINAL, CHANGED].map(|run| {
+        let own = runs[run].messages().filter(|it| windows[run].contains(&it.published.at));
+        let messages = Vec::from_iter(own.filter(|it| it.redeliveries > 0));
+        causes::redelivery_reason(&runs[run].world, &messages)
+    });
+    let reason = reason.filter(|it| Some(it) == other.as_ref())?;
+    Some(format!("In both, a message has to be delivered again. {reason}."))
+}
+
 /// Says which stream is without a leader for a time in both runs, and why that time ends.
 pub(super) fn election(runs: [&SettledRun; 2], windows: &Windows) -> Option<String> {
     let [Some(stream), Some(other)] = [ORIGINAL, CHANGED].map(|run| {

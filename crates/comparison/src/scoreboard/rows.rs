@@ -251,7 +251,7 @@ const LATENCY: TimeWording = TimeWording {
 const TAKEOVER: TimeWording = TimeWording {
     clause: "another app takes over the lock",
     preposition: "after",
-    never: "no other app ever takes over the lock",
+    never: "no other app has taken over the lock by the end",
     plate: "taken over",
     beginning: "the first owner's last renewal",
 };
@@ -349,9 +349,7 @@ pub(super) static ROWS: &[Row] = &[
     damage("Undetected lock loss", |run| locks::losses_by_app(run, false))
         .told(Rank::Duplicate, LOCK_LOSS)
         .risking("lose a lock unnoticed")
-        .because(|_, _| {
-            Some("Its key is gone while the app still believes that it holds the lock.".to_owned())
-        })
+        .because(causes::unnoticed_lock_loss)
         .seen_after(Event { words: "the lock was lost", find: |run| locks::last_loss(run, false) }),
     damage("Lock expired while its holder ran", |run| locks::losses_by_app(run, true))
         .told(Rank::Duplicate, LOCK_EXPIRY)

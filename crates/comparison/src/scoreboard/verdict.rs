@@ -18,7 +18,7 @@ use super::rows::{UNTIL_DONE, WORKER_CRASHES};
 use super::sample::{CHANGED, Finding, ORIGINAL};
 use super::sight::{Sight, sight};
 use super::wording::Rank;
-use super::writer::{Context, Mark, MarkTone, NO_DIFFERENCE, Writer, has_lost_nothing};
+use super::writer::{Context, Mark, MarkTone, NO_DIFFERENCE, Writer};
 use super::{Scoreboard, causes, unreached};
 use crate::settled::SettledRun;
 
@@ -65,6 +65,8 @@ pub(crate) struct Verdict {
 pub(crate) struct FirstAnswer {
     headline: String,
     has_no_effect: bool,
+    /// The run that is worse off, if one is.
+    worse: Option<usize>,
 }
 
 impl FirstAnswer {
@@ -77,7 +79,8 @@ impl FirstAnswer {
         } else {
             verdict.headline()
         };
-        Self { headline, has_no_effect: verdict.has_no_effect }
+        let worse = if let [(run, _)] = verdict.troubled[..] { Some(run) } else { None };
+        Self { headline, has_no_effect: verdict.has_no_effect, worse }
     }
 }
 
@@ -237,7 +240,8 @@ impl Verdict {
             sight.take_if(|it| matches!(it.shows(harm, runs), [true, false] | [false, true]));
         }
         let troubled = main.worse.map_or_else(|| vec![ORIGINAL, CHANGED], |run| vec![run]);
-        let sentences = writer.difference(main, all, sight.is_some());
+        let mut sentences = writer.difference(main, all, sight.is_some());
+        sentences.extend(writer.standstill_without_loss(main));
         // The run that the difference favours is marked with its price.
         let price_in = |run: usize| price.filter(|_| main.worse != Some(run));
         let escape = writer.lucky_escape(main).or_else(|| writer.unnoticed_outage(main));
@@ -270,10 +274,7 @@ impl Verdict {
         if shared.is_harm() {
             sentences.extend(writer.shared_cause(shared.row, &shared.subject));
         }
-        // A standstill is easily taken for a loss.
-        if shared.rank == Rank::Stop && runs.into_iter().all(has_lost_nothing) {
-            sentences.push(format!("No {} is lost in either run.", writer.noun));
-        }
+        sentences.extend(writer.standstill_without_loss(shared));
         Self {
             marks: Some([ORIGINAL, CHANGED].map(|run| writer.mark(shared, run))),
             marked: [ORIGINAL, CHANGED].map(|run| marked_entity(shared, runs, run)),
@@ -317,6 +318,7 @@ impl Verdict {
         if self.is_uneventful && self.sentence != NOT_REACHED && self.sentence != NOT_TESTED {
             sentences.extend(recovery::takeover(runs, windows));
             sentences.extend(recovery::election(runs, windows));
+            sentences.extend(recovery::redelivery(runs, windows));
         }
         let place = if self.is_uneventful { 0 } else { self.details.len() };
         self.details.splice(place..place, sentences);
@@ -363,6 +365,12 @@ impl Verdict {
             for mark in self.marks.iter_mut().flatten().filter(|it| it.tone == MarkTone::Good) {
                 mark.tone = MarkTone::Plain;
             }
+        }
+        // A run that the first part has left worse off may only have less to lose.
+        if let Some((marks, run)) = self.marks.as_mut().zip(first_answer.and_then(|it| it.worse))
+            && marks[run].tone == MarkTone::Good
+        {
+            marks[run].tone = MarkTone::Plain;
         }
         let window = |run: &SettledRun| {
             let begin = run.actions.get(*added.first()?)?.at;

@@ -214,6 +214,10 @@ impl Wording {
                 )
             }
             Self::Times { plate, .. } => format!("{plate}: {}", how_often(number)),
+            // Below the heading of a changed stream, the state of another would seem to be its own.
+            Self::Flag { plates, .. } if nouns.names_subject => {
+                format!("{}: {}", nouns.subject, plates[usize::from(!value.is_zero())])
+            }
             Self::Flag { plates, .. } => plates[usize::from(!value.is_zero())].to_owned(),
             Self::Time(words) => match words.length(value) {
                 Some(length) => format!("{} {} {length}", words.plate, words.preposition),

@@ -166,6 +166,12 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// Returns the sentence for a standstill without a loss, for which it is easily taken.
+    pub(super) fn standstill_without_loss(&self, finding: &Finding) -> Option<String> {
+        (finding.rank == Rank::Stop && self.runs.into_iter().all(has_lost_nothing))
+            .then(|| format!("No confirmed {} is lost in either run.", self.noun))
+    }
+
     /// Returns the sentence for publishes that fail in both runs of every try.
     pub(super) fn shared_failure(&self) -> Option<&'static str> {
         if self.evidence.samples.iter().any(|it| it.failed_publishes.contains(&0)) {
@@ -519,7 +525,7 @@ fn is_well(run: &SettledRun) -> bool {
 }
 
 /// Returns whether a run has published messages, and none of them is lost or out of reach.
-pub(super) fn has_lost_nothing(run: &SettledRun) -> bool {
+fn has_lost_nothing(run: &SettledRun) -> bool {
     let losses = [Count::Lost, Count::LostButCopied, Count::DroppedAsDuplicate, Count::Unreachable];
     run.messages().next().is_some() && losses.into_iter().all(|it| run.results.count(it) == 0)
 }
