@@ -136,7 +136,7 @@ impl Findings {
         self.differences.is_empty() && self.risk.as_ref().is_none_or(|risk| !risk.can_differ)
     }
 
-    /// Returns the harm of both runs that is as serious as the one which the change lessens in the same place.
+    /// Returns the harm of both runs that is as serious as what the change lessens in the same place.
     pub(super) fn remaining_harm(&self, main: &Finding) -> Option<&Finding> {
         self.shared.as_ref().filter(|it| {
             it.is_harm()

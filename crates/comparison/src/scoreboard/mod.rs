@@ -6,6 +6,7 @@
 
 mod causes;
 mod consumers;
+mod context;
 mod findings;
 mod locks;
 mod messages;
@@ -35,11 +36,11 @@ use names::Names;
 use reading::{Readings, RowSubject, RowValue};
 use rows::{Group, ROWS, Row};
 
+pub(super) use context::Context;
 pub(super) use findings::{Evidence, TriedOnce};
 pub(super) use sample::{Measurement, Sample};
 pub(super) use sight::same_step;
 pub(super) use verdict::{FirstAnswer, Verdict};
-pub(super) use writer::Context;
 pub use writer::{Mark, MarkTone};
 
 /// The label of the row that takes the place of all rows of damage if there is none.

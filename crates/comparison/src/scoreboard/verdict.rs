@@ -11,6 +11,7 @@ use windtunnel_query::Entity;
 use windtunnel_text::capitalized;
 use windtunnel_what_if::kinds;
 
+use super::context::Context;
 use super::findings::{Evidence, Fact, Findings, Risk, TriedOnce, price_of};
 use super::reading::RowSubject;
 use super::recovery::{self, WHOLE_RUNS, Windows};
@@ -18,7 +19,7 @@ use super::rows::{UNTIL_DONE, WORKER_CRASHES};
 use super::sample::{CHANGED, Finding, ORIGINAL};
 use super::sight::{Sight, sight};
 use super::wording::Rank;
-use super::writer::{Context, Mark, MarkTone, NO_DIFFERENCE, Writer};
+use super::writer::{Mark, MarkTone, NO_DIFFERENCE, Writer};
 use super::{Scoreboard, causes, unreached};
 use crate::settled::SettledRun;
 
