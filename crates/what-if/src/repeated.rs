@@ -20,7 +20,7 @@ pub struct Repeated {
     pub start: World,
     /// The world at its end.
     pub world: World,
-    /// What its faults have done to its streams.
+    /// The majorities and replicas that its streams have lost.
     pub setbacks: Setbacks,
     /// The actions that went another way, in order.
     pub remarks: Vec<Remark>,

@@ -53,7 +53,7 @@ pub struct Script {
     pub world: World,
     /// The time from its beginning to its end.
     pub duration: Span,
-    /// What its faults have done to its streams.
+    /// The majorities and replicas that its streams have lost.
     pub setbacks: Setbacks,
     /// The intent of each input.
     pub(crate) actions: Vec<Action>,

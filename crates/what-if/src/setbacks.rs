@@ -1,4 +1,4 @@
-//! What faults have done to the streams of a run. The world at the run's end may no longer show that.
+//! The majorities and replicas that the streams of a run have lost. They may have recovered by its end.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

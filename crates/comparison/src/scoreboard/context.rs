@@ -1,4 +1,4 @@
-//! What an answer needs to know about its question.
+//! The facts about a question that its answer needs.
 
 use windtunnel_what_if::{Change, ConfigTarget, RecordedRun, kinds};
 

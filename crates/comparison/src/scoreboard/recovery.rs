@@ -1,4 +1,4 @@
-//! How runs get over their faults. If two runs end alike, their ends do not show what was at stake.
+//! The sentences for the recovery from faults, which the ends of two equal runs do not show.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -247,7 +247,7 @@ impl Verdict {
         let price_in = |run: usize| price.filter(|_| main.worse != Some(run));
         let escape = writer.lucky_escape(main).or_else(|| writer.unnoticed_outage(main));
         let remaining =
-            findings.remaining_harm(main).filter(|_| price.is_none() && escape.is_none());
+            if price.is_none() && escape.is_none() { findings.remaining_harm(main) } else { None };
         let escape = escape.or(remaining.map(|harm| writer.remaining(harm)));
         let has_escaped = escape.is_some();
         let mark = |run: usize| match price_in(run) {
@@ -383,11 +383,12 @@ impl Verdict {
             self.add_recovery(runs, &[original, changed], context);
         }
         // Without a difference, the setting's own sentence is all that says what the change is about.
-        let note = self.footnote.take().filter(|_| self.has_no_effect && !is_idle);
-        self.footnote = first_answer.map(|first| {
-            let note = note.filter(|_| first.has_no_effect);
-            causes::joined(format!("The first part alone: {}", first.headline), note)
-        });
+        let note = self.footnote.take();
+        if let Some(first) = first_answer {
+            let needs_note = self.has_no_effect && first.has_no_effect && !is_idle;
+            let answer = format!("The first part alone: {}", first.headline);
+            self.footnote = Some(if needs_note { causes::joined(answer, note) } else { answer });
+        }
     }
 }
 
