@@ -2,6 +2,7 @@
 
 mod designs;
 mod identities;
+mod losses;
 mod misses;
 mod random;
 mod script;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::kernel::{EventId, Span, Time};
+use crate::kernel::{EventId, ProcId, Span, Time};
 use crate::nats::api::Storage;
 use crate::server::Note as ServerNote;
 use crate::world::{Event, EventKind, JetStreamId, Note, StreamView, World};
@@ -13,7 +13,7 @@ use super::harm_log::{Eraser, HarmCause, HarmKind, Mark};
 use super::message_locations::{LostMessage, LostSearch};
 use super::messages::{MessageId, Messages};
 use super::placements::Placements;
-use super::{Count, StreamKey};
+use super::{Count, StreamAddress, StreamKey};
 
 /// The most messages at risk for which a search follows each change at once.
 const MAX_QUICK_SEARCH: usize = 100;
@@ -37,9 +37,53 @@ pub(super) struct Losses {
     /// The latest event of each kind of fault, in each JetStream.
     faults: BTreeMap<(JetStreamId, Eraser), EventId>,
     urgency: Urgency,
-    /// The number of messages that the last search has examined.
-    at_risk: usize,
+    at_risk: Arc<AtRisk>,
     searched_at: Time,
+}
+
+/// The messages that the last search has examined. Later traffic in their streams cannot change its result.
+#[derive(Debug, Default)]
+struct AtRisk {
+    messages: BTreeSet<MessageId>,
+    /// For each stream that has stored one of `messages`, the highest sequence that it has given to them.
+    last_seqs: BTreeMap<StreamAddress, u64>,
+}
+
+impl AtRisk {
+    fn add(&mut self, messages: &Messages, id: MessageId) {
+        self.messages.insert(id);
+        for placement in messages.get(id).into_iter().flat_map(|it| &it.placements) {
+            self.include(&placement.stream, placement.id.seq);
+        }
+    }
+
+    fn include(&mut self, stream: &StreamKey, seq: u64) {
+        let last = self.last_seqs.entry(stream.address()).or_default();
+        *last = seq.max(*last);
+    }
+
+    /// Returns whether a server's note can be about one of the messages, or about its sequence.
+    fn is_affected_by(&self, world: &World, server: ProcId, note: &ServerNote) -> bool {
+        let is_here = |address: &StreamAddress| address.jetstream == world.jetstream_of(server);
+        self.last_seqs.iter().any(|(address, last)| match note {
+            ServerNote::Stored { stream, seq, .. } | ServerNote::Unwanted { stream, seq, .. } => {
+                seq <= last && *stream == address.name && is_here(address)
+            }
+            ServerNote::Removed { stream, messages, .. } => {
+                *stream == address.name
+                    && is_here(address)
+                    && messages.iter().any(|it| it.id.seq <= *last)
+            }
+            ServerNote::Appended { group, .. } if is_here(address) => {
+                let hosted = world.server(server).and_then(|it| it.stream(&address.name));
+                hosted.is_some_and(|it| {
+                    it.stream.store().last_seq() <= *last
+                        && it.group.as_ref().is_some_and(|(own, _)| own == group)
+                })
+            }
+            _ => false,
+        })
+    }
 }
 
 impl Losses {
@@ -74,17 +118,21 @@ impl Losses {
                 | ServerNote::CopyRemoved { .. }
                 | ServerNote::Orphaned { .. },
             )) => Urgency::Now,
-            EventKind::Note(Note::Server(
-                ServerNote::Stored { .. }
-                | ServerNote::Removed { .. }
-                | ServerNote::Appended { .. },
-            )) => Urgency::Soon,
-            // It may be an ack that was on its way during the fault.
-            EventKind::Arrived { .. } if !is_at_server() => Urgency::Soon,
+            EventKind::Note(Note::Server(note))
+                if self.at_risk.is_affected_by(world, event.place, note) =>
+            {
+                Urgency::Soon
+            }
             _ => Urgency::None,
         };
-        if urgency == Urgency::Now || self.at_risk > 0 {
-            self.urgency = self.urgency.max(urgency);
+        self.urgency = self.urgency.max(urgency);
+    }
+
+    /// Reads that a message has got its first ack, or a new place in a stream. Either may have been on its
+    /// way during the fault.
+    pub(super) fn read_progress(&mut self, message: MessageId) {
+        if self.at_risk.messages.contains(&message) {
+            self.urgency = self.urgency.max(Urgency::Soon);
         }
     }
 
@@ -96,14 +144,14 @@ impl Losses {
         placements: &mut Placements,
         step: EventId,
     ) {
-        let may_wait = self.at_risk > MAX_QUICK_SEARCH
+        let may_wait = self.at_risk.messages.len() > MAX_QUICK_SEARCH
             && world.now() < self.searched_at + LONG_SEARCH_INTERVAL;
         if self.urgency == Urgency::None || (self.urgency == Urgency::Soon && may_wait) {
             return;
         }
         self.urgency = Urgency::None;
         self.searched_at = world.now();
-        self.at_risk = 0;
+        let mut at_risk = AtRisk::default();
         let views: BTreeMap<_, _> =
             world.streams().into_iter().map(|it| (it.address(), it)).collect();
         let mut streams = Vec::new();
@@ -111,9 +159,13 @@ impl Losses {
             let view = views.get(&key.address()).and_then(|it| it.clone().created_at(key.created));
             let best = view.as_ref().and_then(StreamView::best).cloned();
             let last_seq = best.as_ref().map_or(0, |it| it.stream.store().last_seq());
-            self.at_risk += placements.at_risk(key, last_seq).count();
+            for (place, id) in placements.at_risk(key, last_seq) {
+                at_risk.include(key, place.seq);
+                at_risk.add(messages, id);
+            }
             streams.push((key.clone(), last_seq, best));
         }
+        self.at_risk = Arc::new(at_risk);
         let ends = streams.iter().map(|(key, last_seq, _)| (key, *last_seq));
         let all_lost = LostSearch { world, messages, placements }.in_streams(ends);
         for ((key, last_seq, best), lost) in streams.iter().zip(all_lost) {

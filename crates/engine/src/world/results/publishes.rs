@@ -357,8 +357,8 @@ impl Publishes {
         self.answers.remove(&sent);
     }
 
-    /// Handles a frame that arrives. Returns the latency of a publish and the number of its messages, if it
-    /// is their first ack.
+    /// Handles a frame that arrives. Returns the latency of a publish and its messages, if it is their first
+    /// ack.
     pub(super) fn on_frame_arrived(
         &mut self,
         messages: &mut Messages,
@@ -367,7 +367,7 @@ impl Publishes {
         client: ProcId,
         sent: EventId,
         moment: HistoryPoint,
-    ) -> Option<(Span, u64)> {
+    ) -> Option<(Span, Vec<MessageId>)> {
         let (reply, answer) = self.answers.remove(&sent)?;
         let correlation = Correlation::Reply(reply);
         // An answer that comes after its client has given up tells the client nothing.
@@ -413,7 +413,7 @@ impl Publishes {
         self.last_acks.insert(client, ((attempt.sent.at, Arc::clone(&attempt.subject)), moment.at));
         self.failed.remove(&(client, attempt.content));
         let promises_sequence = attempt.batch.is_none() && !ack.duplicate && ack.val.is_none();
-        let mut newly_acked = 0;
+        let mut newly_acked = Vec::new();
         for id in ids {
             let is_dropped = ack.duplicate
                 && attempt.batch.is_none()
@@ -421,7 +421,9 @@ impl Publishes {
                     record_if_dropped(messages, placements, id, stream, (msg_id, ack.seq), moment)
                 });
             messages.update(id, |message| {
-                newly_acked += u64::from(!message.is_acknowledged());
+                if !message.is_acknowledged() {
+                    newly_acked.push(id);
+                }
                 message.add_outcome(PublishOutcome::Acknowledged, moment);
                 message.is_deduplicated |= ack.duplicate && !is_dropped;
                 if promises_sequence && let Some(stream) = sender.clone() {
@@ -430,7 +432,11 @@ impl Publishes {
                 }
             });
         }
-        (newly_acked > 0).then(|| (moment.at.since(attempt.sent.at), newly_acked))
+        if newly_acked.is_empty() {
+            None
+        } else {
+            Some((moment.at.since(attempt.sent.at), newly_acked))
+        }
     }
 
     /// Returns the messages that the answer to a publish is for: its own, or those of its batch.

@@ -177,10 +177,13 @@ impl Record {
                 self.read_message(world, event, *to, message);
             }
             EventKind::Arrived { sent, .. } => {
-                if let Some((latency, count)) = publishes
+                if let Some((latency, acked)) = publishes
                     .on_frame_arrived(messages, placements, failovers, place, *sent, moment)
                 {
-                    self.buckets.add_acks(moment.at, latency, count);
+                    self.buckets.add_acks(moment.at, latency, acked.len() as u64);
+                    for message in acked {
+                        self.losses.read_progress(message);
+                    }
                 }
             }
             EventKind::Dropped { sent, reason } => {

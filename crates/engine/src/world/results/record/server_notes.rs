@@ -319,6 +319,7 @@ impl Record {
             self.lost_updates.record_stored(messages, message, &placement, &publication.message);
         }
         let is_reused = placements.add(messages, message, placement);
+        self.losses.read_progress(message);
         if is_reused || messages.get(message).is_some_and(|it| !it.missed.is_empty()) {
             misses.check_in_origin(stream_logs, stream, seq);
         }
