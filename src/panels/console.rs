@@ -19,6 +19,9 @@ use crate::state::handle::PlayerHandle;
 /// update, so without a limit each command would slow down all later ones.
 const MAX_DRAWN_ENTRIES: usize = 100;
 
+/// The same for the entries of saved work. Their reports are not folded, and would be slow to lay out.
+const MAX_DRAWN_RESTORED_ENTRIES: usize = 20;
+
 /// The most lines of a pasted block that the input shows at once.
 const MAX_INPUT_ROWS: usize = 5;
 
@@ -41,7 +44,7 @@ pub(crate) fn Console() -> impl IntoView {
             lines.into_iter().map(|(entry, output)| PrintedEntry::new(player, &entry, output));
         (earlier..).zip(entries).collect::<PrintedEntries>()
     });
-    let has_earlier =
+    let has_earlier_printed =
         Memo::new(move |_| printed.read().keys().next().is_some_and(|first| *first > 0));
     let show_all = move |_| {
         shows_all.set(true);
@@ -50,10 +53,23 @@ pub(crate) fn Console() -> impl IntoView {
             let _ = output.focus();
         }
     };
+    // The number of restored entries that are not drawn, and the others.
     let restored = Memo::new(move |_| {
         player.console_version.track();
-        player.with_own_player(|own| own.restored_transcript().to_vec())
+        let max = if shows_all.get() {
+            usize::MAX
+        } else if has_earlier_printed.get() {
+            0
+        } else {
+            MAX_DRAWN_RESTORED_ENTRIES
+        };
+        player.with_own_player(|own| {
+            let all = own.restored_transcript();
+            let earlier = all.len().saturating_sub(max);
+            (earlier, all[earlier..].to_vec())
+        })
     });
+    let has_earlier = Memo::new(move |_| has_earlier_printed.get() || restored.read().0 > 0);
     let diagnosed = Memo::new(move |_| player.console_diagnosis());
     let diagnosed_line =
         Memo::new(move |_| diagnosed.read().as_ref().map(|(position, _)| *position));
@@ -186,13 +202,13 @@ pub(crate) fn Console() -> impl IntoView {
                 tabindex="0"
                 aria-label="Console output"
             >
-                <p class="console__line hint" hidden=move || !printed.read().is_empty() || !restored.with(Vec::is_empty)>
+                <p class="console__line hint" hidden=move || !printed.read().is_empty() || !restored.read().1.is_empty()>
                     "The nats command line. Try: stream ls · help · or paste commands from a tutorial"
                 </p>
-                {move || restored_transcript(restored.get())}
                 <Show when=move || has_earlier.get()>
                     <p><button type="button" class="btn" on:click=show_all>"Show earlier commands"</button></p>
                 </Show>
+                {move || restored_transcript(restored.get().1)}
                 <For each=move || Vec::from_iter(counts.read().keys().copied()) key=|number| *number let:number>
                     {
                         // Only an entry that changes is drawn again, so an unfolded report stays open.

@@ -80,6 +80,18 @@ test("the console outlives a reload, its tab and a download", async ({ page, con
   await expectConsole(page);
 });
 
+test("a long saved console shows its latest commands, and the others on request", async ({ page }) => {
+  await open(page, "playground-empty.html");
+  await enter(page, Array.from({ length: 25 }, (_, n) => `echo line-${n}.`).join("\n"));
+  await expect(lastEntry(page)).toContainText("line-24.");
+  await reload(page);
+  await expect(restored(page)).toContainText("line-24.");
+  await expect(restored(page)).not.toContainText("line-0.");
+  await button(page, "Show earlier commands").click();
+  await expect(restored(page)).toContainText("line-0.");
+  await expect(output(page)).toBeFocused();
+});
+
 test("objects keep their contents, and the page says what is left out", async ({ page, context }) => {
   await open(page, "playground-empty.html");
   await drop(page, "diary.txt", "private");

@@ -65,7 +65,13 @@ async function timed(page, line) {
  */
 async function pasted(page, lines) {
   await page.getByTestId("pace").selectOption("speed-4");
-  await type(page, [...lines, "nats stream ls --names --subject end"].join("\n"));
+  await openTab(page, "Console");
+  // `fill` would make Chromium insert line after line, in a long task that no paste has.
+  await page.context().grantPermissions(["clipboard-write"]);
+  const block = [...lines, "nats stream ls --names --subject end"].join("\n");
+  await page.evaluate((text) => navigator.clipboard.writeText(text), block);
+  await page.locator("#console-input").press("ControlOrMeta+v");
+  await page.keyboard.press("Enter");
   await output(page).getByText("--subject end").waitFor();
   await pause(page);
 }

@@ -35,6 +35,8 @@ const PAUSE_BEFORE_ACTION: f64 = 5.0;
 const PAUSE_BEFORE_OTHER: f64 = 50.0;
 /// The shortest pause before a save without an action, in milliseconds.
 const MIN_PAUSE_BEFORE_OTHER_MS: f64 = 1_000.0;
+/// The longest save that shares a task with the drawing of its change, in milliseconds.
+const MAX_QUICK_SAVE_MS: f64 = 4.0;
 
 /// A value that changes when there is something new to save.
 #[derive(Clone, Copy, PartialEq)]
@@ -125,7 +127,8 @@ impl Autosave {
             player.model.track();
             player.console_version.track();
             drafts.edits.track();
-            untrack(|| this.save_if_due());
+            let is_drawing = true;
+            untrack(|| this.save_if_due(is_drawing));
         });
         for name in ["click", "input", "keydown"] {
             let event = ev::Custom::<web_sys::Event>::new(name);
@@ -151,7 +154,7 @@ impl Autosave {
     }
 
     /// Saves what is new, now or at the end of the pause after the last save.
-    fn save_if_due(self) {
+    fn save_if_due(self, is_drawing: bool) {
         let Some(last) = self.last_attempt.get_value() else { return };
         let has_acted = self.has_acted();
         if has_acted && self.offer.read_untracked().is_some() {
@@ -167,7 +170,7 @@ impl Autosave {
             (last.duration_ms * PAUSE_BEFORE_OTHER).max(MIN_PAUSE_BEFORE_OTHER_MS)
         };
         let (due, now) = (last.ended_at + pause_ms, now_ms());
-        if now >= due {
+        if now >= due && !(is_drawing && last.duration_ms > MAX_QUICK_SAVE_MS) {
             return self.save();
         }
         if self.wakes_at.get_value().is_none_or(|at| due < at) {
@@ -176,7 +179,8 @@ impl Autosave {
                 TimeoutFuture::new((due - now).ceil() as u32).await;
                 if self.wakes_at.try_get_value() == Some(Some(due)) {
                     self.wakes_at.set_value(None);
-                    self.save_if_due();
+                    let is_drawing = false;
+                    self.save_if_due(is_drawing);
                 }
             });
         }

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use super::{PlayerHandle, PlayerState};
 use crate::browser::host::request_visible_frame;
-use crate::state::slices::{now_ms, pause};
+use crate::state::slices::{now_ms, pause, yield_to_browser};
 
 /// The most time that one animation frame plays, in milliseconds. A longer gap means that the page was
 /// hidden.
@@ -15,8 +16,8 @@ const MAX_FRAME_GAP_MS: f64 = 100.0;
 /// entries are printed again each time.
 const CONSOLE_INTERVAL_MS: f64 = 100.0;
 
-/// The time that the first animation frame plays, in milliseconds: one frame at 60 Hz.
-const FIRST_FRAME_MS: f64 = 16.0;
+/// One frame at 60 Hz, in milliseconds.
+const FRAME_MS: f64 = 16.0;
 
 impl PlayerHandle {
     /// Puts the wire view into the model for as long as the calling component lives.
@@ -76,15 +77,19 @@ impl PlayerHandle {
         let now = now_ms();
         let mut is_active = false;
         let mut updates_console = false;
+        let mut publishes_later = false;
         self.state.try_update_value(|state| {
-            let gap = state.last_ms.map_or(FIRST_FRAME_MS, |last| now - last);
+            let gap = state.last_ms.map_or(FRAME_MS, |last| now - last);
             state.last_ms = Some(now);
             updates_console = now % CONSOLE_INTERVAL_MS < gap;
             let since = state.player.world().now();
             state.player.tick(gap.clamp(0.0, MAX_FRAME_GAP_MS));
-            match state.player.motion_only(since) {
-                Some(motion) => self.motion.set(motion),
-                None => self.publish(state),
+            if let Some(motion) = state.player.motion_only(since) {
+                self.motion.set(motion);
+            } else if now_ms() > now + FRAME_MS && state.player.is_active() {
+                publishes_later = true;
+            } else {
+                self.publish(state);
             }
             // The view may have begun a forecast that needs further frames.
             is_active = state.player.is_active();
@@ -95,14 +100,28 @@ impl PlayerHandle {
             self.refresh_what_if();
         }
         self.command_workers();
-        if updates_console || !is_active {
-            self.console_version.update(|count| *count += 1);
-        }
         if is_active {
+            if publishes_later || updates_console {
+                spawn_local(self.draw_after_frame(publishes_later, updates_console));
+            }
             request_visible_frame(move || self.tick());
         } else {
+            self.console_version.update(|count| *count += 1);
             // The workers' commands may have started it again.
             mark_animating(self.state.try_with_value(|state| state.looping) == Some(true));
+        }
+    }
+
+    /// Draws what a frame has left out. In a large world, simulating, drawing the stage and printing the
+    /// console each take longer than a frame, so the browser gets a turn between them.
+    async fn draw_after_frame(self, publishes: bool, updates_console: bool) {
+        if publishes {
+            yield_to_browser().await;
+            self.state.try_update_value(|state| self.publish(state));
+        }
+        if updates_console {
+            yield_to_browser().await;
+            self.console_version.try_update(|count| *count += 1);
         }
     }
 }
