@@ -147,9 +147,10 @@ impl Terminal {
     }
 
     /// Drops the block if the user has undone its current command, or gone to a branch without it.
-    pub fn forget_undone(&mut self, session: &Session) {
+    pub fn forget_undone(&mut self, session: &mut Session, world: &World) {
         let is_running = matches!(self.current, Some((_, Phase::Running(..))));
         if is_running && self.running_entry(session).is_none() {
+            self.cancel(session, world);
             *self = Self::default();
         }
     }
@@ -234,7 +235,7 @@ impl Terminal {
 
     /// Notices that the current command has ended, listens or asks.
     pub fn poll(&mut self, session: &mut Session, world: &World) {
-        self.forget_undone(session);
+        self.forget_undone(session, world);
         let Some(index) = self.running_entry(session) else { return self.check_at = None };
         let entries = session.entries();
         let output = session.render(&entries[index], world);

@@ -91,17 +91,21 @@ pub(super) fn transcript(
     let kept = if has_only_code && let Some(first) = first_reply { first } else { positions.len() };
 
     let to_run: Vec<&str> = terminal.commands_to_run().chain(runner.waiting_texts()).collect();
-    let remark = (!to_run.is_empty()).then(|| TranscriptEntry {
-        typed: String::new(),
-        output: format!("{NOT_RUN}\n{}", to_run.join("\n")),
-        actions: Some(kept),
-    });
+    let remark = |output| TranscriptEntry { typed: String::new(), output, actions: Some(kept) };
+    let mut remarks = Vec::new();
+    if !to_run.is_empty() {
+        remarks.push(remark(format!("{NOT_RUN}\n{}", to_run.join("\n"))));
+    }
+    // The console shows its end, from which the heading of a list may be out of sight.
+    if to_run.len() > 1 {
+        remarks.push(remark(format!("{} commands were not run.", to_run.len())));
+    }
     let typed = console.entries().iter().rev().map(|entry| {
         let actions = positions.partition_point(|position| *position < entry.inputs_end());
         as_plain_text(entry, console.render(entry, world), actions)
     });
     let restored = timeline.restored_transcript().iter().rev().cloned();
-    let all = remark.into_iter().chain(typed).chain(restored);
+    let all = remarks.into_iter().rev().chain(typed).chain(restored);
     recent_transcript(all.filter(|entry| entry.actions <= Some(kept)))
 }
 

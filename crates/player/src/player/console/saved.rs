@@ -18,6 +18,8 @@ const MAX_TRANSCRIPT_ENTRIES: usize = 100;
 const MAX_ENTRY_BYTES: usize = 20_000;
 /// The most bytes of all those entries.
 const MAX_TRANSCRIPT_BYTES: usize = 100_000;
+/// The line that stands for the entries beyond those limits.
+const NOT_SAVED: &str = "The output of earlier commands was not saved.";
 /// The most bytes of the history.
 pub(crate) const MAX_HISTORY_BYTES: usize = 6_000_000;
 /// The most files that are kept.
@@ -98,11 +100,16 @@ pub(crate) fn recent_transcript(
 ) -> Vec<TranscriptEntry> {
     let mut total = 0;
     let mut recent = Vec::new();
-    for mut entry in latest_first.take(MAX_TRANSCRIPT_ENTRIES) {
+    for mut entry in latest_first {
         shorten(&mut entry.typed);
         shorten(&mut entry.output);
         total += entry.typed.len() + entry.output.len();
-        if total > MAX_TRANSCRIPT_BYTES {
+        if total > MAX_TRANSCRIPT_BYTES || recent.len() == MAX_TRANSCRIPT_ENTRIES {
+            recent.push(TranscriptEntry {
+                typed: String::new(),
+                output: NOT_SAVED.to_owned(),
+                ..entry
+            });
             break;
         }
         recent.push(entry);

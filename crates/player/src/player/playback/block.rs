@@ -58,7 +58,7 @@ impl Playback {
         if is_due {
             self.terminal.poll(console, world);
         } else {
-            self.terminal.forget_undone(console);
+            self.terminal.forget_undone(console, world);
         }
     }
 

@@ -298,6 +298,7 @@ fn commands_that_a_reload_cuts_off_are_named() {
         &text,
         "had not run when the work was saved:\nnats kv add two\nnats kv add three",
     );
+    assert!(text.ends_with("\n2 commands were not run.\n"), "{text}");
     player.watch();
     assert!(!restored_text(&restored(&player)).contains("had not"));
 
@@ -308,6 +309,20 @@ fn commands_that_a_reload_cuts_off_are_named() {
     player.dispatch(PlayerCommand::Interrupt);
     player.type_text("nats pub a b --count 100 --sleep 10s");
     assert_contains(&restored_text(&restored(&player)), "had not ended");
+}
+
+#[test]
+fn a_transcript_that_is_cut_says_so_once() {
+    let mut player = open_playground("empty");
+    for n in 0..105 {
+        type_lines(&mut player, &[&format!("echo line-{n}.")]);
+    }
+    let text = restored_text(&restored(&restored(&player)));
+    assert!(
+        text.starts_with("\nThe output of earlier commands was not saved.\ncli> echo line-5."),
+        "{text}"
+    );
+    assert_eq!(text.matches("not saved").count(), 1);
 }
 
 #[test]

@@ -173,6 +173,16 @@ fn a_pause_holds_a_block_and_an_interrupt_drops_it() {
 }
 
 #[test]
+fn undoing_the_current_command_of_a_block_says_that_the_rest_is_not_run() {
+    let mut player = open_playground("replicas");
+    player.type_text("pub -J orders.new 1\npub -J orders.new 2\npub -J orders.new 3");
+    player.dispatch(PlayerCommand::Pause);
+    player.play_out(PlayerCommand::Undo);
+    assert_eq!(player.terminal().waiting(), 0);
+    assert_contains(&printed(&player), "2 more commands were not run.");
+}
+
+#[test]
 fn a_command_in_the_background_starts_together_with_the_next() {
     let mut player = open_still("one-order");
     player.type_text("c add ORDERS w --pull; c next ORDERS w & pub orders.new late");
