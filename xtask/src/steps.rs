@@ -152,7 +152,7 @@ const STEPS: &[TestStep] = &[
     TestStep {
         name: "versus",
         about: "in twenty random histories the engine answers as the real nats-server does",
-        suite: Suite::Extended,
+        suite: Suite::Full,
         lane: Lane::Servers,
         requires: &[Python, Unix],
         run: |sh| {
@@ -189,7 +189,7 @@ const STEPS: &[TestStep] = &[
     TestStep {
         name: "clients-rust",
         about: "async-nats does the same on the bridge and on the real nats-server",
-        suite: Suite::Extended,
+        suite: Suite::Full,
         lane: Lane::Servers,
         requires: &[Python],
         run: clients::rust,
@@ -420,18 +420,12 @@ mod tests {
     }
 
     #[test]
-    fn ci_runs_each_step_once_except_rustdoc_the_recordings_and_those_with_the_real_cli() {
+    fn ci_runs_each_step_once_except_rustdoc_and_the_slowest_with_real_servers() {
+        let left_out = ["doc", "versus", "clients-rust", "lessons", "cli", "export", "conformance"];
         let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
         for step in Suite::Full.steps() {
             let runs = in_ci.iter().filter(|other| other.name == step.name).count();
-            assert_eq!(
-                runs,
-                usize::from(
-                    !["doc", "lessons", "cli", "export", "conformance"].contains(&step.name)
-                ),
-                "{}",
-                step.name
-            );
+            assert_eq!(runs, usize::from(!left_out.contains(&step.name)), "{}", step.name);
         }
     }
 }
