@@ -34,7 +34,7 @@ async function has(page, selector, subject) {
   await expect(inspector(page).getByRole("cell", { name: subject, exact: true })).toBeVisible();
 }
 
-test("fragments about a bucket and a source show their effects", async ({ page }) => {
+test("fragments about a bucket and a source show their effects", { tag: "@full" }, async ({ page }) => {
   await visit(page, "playground-empty-regions.html?tab=program");
   await speedUp(page);
   await page.getByLabel("Runs in").selectOption("eu-west");

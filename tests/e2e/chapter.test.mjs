@@ -11,7 +11,10 @@ const engineDownloads = (host) => host.served.filter(({ file }) => file.endsWith
 
 test.use({ hasServiceWorker: true, viewport: { width: 390, height: 844 } });
 
-test("a chapter fits a phone, shows its code and its HTML, and works offline", async ({ page, serve }) => {
+test("a chapter fits a phone, shows its code and its HTML, and works offline", { tag: "@full" }, async ({
+  page,
+  serve,
+}) => {
   const host = await serve();
   async function scrollTo(name) {
     const element = page.locator(`wind-tunnel[figure="key-value-${name}"]`);

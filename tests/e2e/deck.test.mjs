@@ -48,10 +48,9 @@ async function walk(page, key, last) {
   return screens;
 }
 
-test("with the downloaded site and no network, a remote control leads through two talks in reveal.js", async ({
-  page,
-  serve,
-}) => {
+test("with the downloaded site and no network, a remote control leads through two talks in reveal.js", {
+  tag: "@full",
+}, async ({ page, serve }) => {
   const own = { "index.html": example("reveal"), "my-failure.md": example("small-lesson") };
   const folder = folderWith({ ...own, "favicon.ico": "" });
   symlinkSync(REVEAL, join(folder, "reveal.js"), "junction");

@@ -394,7 +394,7 @@ test("an author's own file outlives a failed download with its messages, and a r
   expect((await hear(page, { type: "completed" }, "fired")).score).toEqual(score);
 });
 
-test("a sandboxed frame works, and shows the links that it cannot follow", async ({
+test("a sandboxed frame works, and shows the links that it cannot follow", { tag: "@full" }, async ({
   page,
   site,
   problems,

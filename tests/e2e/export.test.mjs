@@ -55,7 +55,10 @@ async function openExport(page) {
   await button(page, "Export").click();
 }
 
-test("a design is handed in, opens in the editor, and comes back by a drop", async ({ page, context }) => {
+test("a design is handed in, opens in the editor, and comes back by a drop", { tag: "@full" }, async ({
+  page,
+  context,
+}) => {
   await visit(page, "./");
   await page.getByRole("link", { name: "Build your own" }).click();
   await started(page);

@@ -110,7 +110,7 @@ test("the guide's figure joins its page, and shares a download with one that nam
   expect(warnings).toEqual([]);
 });
 
-test("Publish gives all that a figure needs, and its image waits for one press", async ({
+test("Publish gives all that a figure needs, and its image waits for one press", { tag: "@full" }, async ({
   page,
   serve,
   problems,

@@ -165,10 +165,9 @@ test("a figure is a part of its page, and loads the simulator only when it is ne
   });
 });
 
-test("with start=auto, a figure runs while it is in view, and does not keep talking", async ({
-  page,
-  serve,
-}) => {
+test("with start=auto, a figure runs while it is in view, and does not keep talking", {
+  tag: "@full",
+}, async ({ page, serve }) => {
   const site = await serve({});
   const html = `<script src="${site.url}embed.js"></script>
     <body style="width: 640px; margin-block: 110vh">

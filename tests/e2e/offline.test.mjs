@@ -106,7 +106,7 @@ function update(page) {
   });
 }
 
-test("an update is taken whole or not at all, and an open page keeps its build", async ({
+test("an update is taken whole or not at all, and an open page keeps its build", { tag: "@full" }, async ({
   page,
   serve,
   problems,

@@ -73,7 +73,9 @@ test("a playground in a package is complete after its first action", { tag: "@fu
   await leave(page);
 });
 
-test("by default, only all lessons complete a package, and its score is their average", async ({ page }) => {
+test("by default, only all lessons complete a package, and its score is their average", {
+  tag: "@full",
+}, async ({ page }) => {
   await pack(folder, "all", ["My first lesson", "A worker dies before its ack"]);
   await page.goto("./");
   const manifest = readFileSync(join(folder, "all", "imsmanifest.xml"), "utf8");

@@ -109,7 +109,7 @@ test("a pasted failure becomes a talk that loses the same orders", async ({ page
   expect(await accessibilityFindings(talk), "the last slide").toEqual([]);
 });
 
-test("presses become steps, and a program is named as left out", async ({ page }) => {
+test("presses become steps, and a program is named as left out", { tag: "@full" }, async ({ page }) => {
   await open(page, "playground-replicas.html");
   for (const name of ["Kill", "Restart and reconnect", "Publish an order"]) {
     await button(page, name).click();

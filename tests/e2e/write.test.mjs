@@ -118,7 +118,9 @@ test("a draft keeps its kind and its tick, whatever happens to the others", asyn
   expect(launchPage.match(/(?<=<option[^>]*>)(Alpha|Beta|Gamma)/g)).toEqual(["Gamma", "Alpha"]);
 });
 
-test("a lesson gets its tick only when its solutions have passed their tests", async ({ page }) => {
+test("a lesson gets its tick only when its solutions have passed their tests", { tag: "@full" }, async ({
+  page,
+}) => {
   const findings = page.getByRole("region", { name: "Errors and advice" });
   await visit(page, "?write");
   await editor(page).fill(HOMEWORK.replace("--replicas 3 --max-msgs 5", "--replicas 3"));
@@ -142,10 +144,9 @@ test("a lesson gets its tick only when its solutions have passed their tests", a
   await expect(page.getByText(/^Correct “Repair a counter” first/)).toBeVisible();
 });
 
-test("a lesson in the HTML keeps its step and its tick through a rewording, and another gets neither", async ({
-  page,
-  serve,
-}) => {
+test("a lesson in the HTML keeps its step and its tick through a rewording, and another gets neither", {
+  tag: "@full",
+}, async ({ page, serve }) => {
   const pages = { "/favicon.ico": "" };
   const { origin } = await serve({ prefix: "/none/", pages });
   const htmlOf = async (text) => {
@@ -184,10 +185,9 @@ test("a lesson in the HTML keeps its step and its tick through a rewording, and 
   await expect(tick).toBeVisible();
 });
 
-test("the link of an author's finished lesson shows its answer and score in another browser", async ({
-  page,
-  browser,
-}) => {
+test("the link of an author's finished lesson shows its answer and score in another browser", {
+  tag: "@full",
+}, async ({ page, browser }) => {
   await visit(page, `./${fragment(TEMPLATE)}`);
   await started(page);
   await learn(page, { choice: 1 });

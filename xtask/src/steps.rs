@@ -197,7 +197,7 @@ const STEPS: &[TestStep] = &[
     TestStep {
         name: "programs",
         about: "Python and JavaScript programs run against the engine, in virtual time",
-        suite: Suite::Extended,
+        suite: Suite::Full,
         lane: Lane::Servers,
         requires: &[Python, Node],
         run: programs,
@@ -420,8 +420,17 @@ mod tests {
     }
 
     #[test]
-    fn ci_runs_each_step_once_except_rustdoc_and_the_slowest_with_real_servers() {
-        let left_out = ["doc", "versus", "clients-rust", "lessons", "cli", "export", "conformance"];
+    fn ci_runs_each_step_once_except_rustdoc_and_the_slowest() {
+        let left_out = [
+            "doc",
+            "versus",
+            "clients-rust",
+            "programs",
+            "lessons",
+            "cli",
+            "export",
+            "conformance",
+        ];
         let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
         for step in Suite::Full.steps() {
             let runs = in_ci.iter().filter(|other| other.name == step.name).count();
