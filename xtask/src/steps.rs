@@ -152,7 +152,7 @@ const STEPS: &[TestStep] = &[
     TestStep {
         name: "versus",
         about: "in twenty random histories the engine answers as the real nats-server does",
-        suite: Suite::Full,
+        suite: Suite::Extended,
         lane: Lane::Servers,
         requires: &[Python, Unix],
         run: |sh| {
@@ -421,16 +421,8 @@ mod tests {
 
     #[test]
     fn ci_runs_each_step_once_except_rustdoc_and_the_slowest() {
-        let left_out = [
-            "doc",
-            "versus",
-            "clients-rust",
-            "programs",
-            "lessons",
-            "cli",
-            "export",
-            "conformance",
-        ];
+        let left_out =
+            ["doc", "clients-rust", "programs", "lessons", "cli", "export", "conformance"];
         let in_ci = [Suite::Main.steps(), Suite::Extended.steps()].concat();
         for step in Suite::Full.steps() {
             let runs = in_ci.iter().filter(|other| other.name == step.name).count();
