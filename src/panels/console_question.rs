@@ -87,8 +87,8 @@ pub(super) fn waiting(player: PlayerHandle, asked: Memo<Option<Question>>) -> im
         player.query(Player::waiting_commands)
     });
     let text = move || match count.get() {
-        1 => "One more command will run after this one.".to_owned(),
-        count => format!("{count} more commands will run after this one."),
+        1 => "One more command will run.".to_owned(),
+        count => format!("{count} more commands will run."),
     };
 
     let is_shown = move || count.get() > 0 && asked.with(Option::is_none);

@@ -7,12 +7,14 @@
 
 mod adapt;
 mod block;
+mod failures;
 mod programs;
 mod script;
 mod shell_hints;
 mod windows;
 
 use std::collections::VecDeque;
+use std::mem;
 use std::sync::Arc;
 
 use windtunnel_engine::client::object::File;
@@ -27,6 +29,7 @@ use super::parse::{Parsed, parse};
 use super::question::{Purpose, Question, base_name, is_yes};
 use super::session::{EntryLabel, Session, new_file};
 use block::Command;
+use failures::Failures;
 use programs::{Plan, is_filter, plan, print};
 
 /// The longest wait for servers, which restart one at a time.
@@ -42,6 +45,7 @@ pub struct Terminal {
     waiting: VecDeque<Command>,
     /// True if the last command that ran has failed.
     has_failed: bool,
+    failures: Failures,
     /// True if the last command that started runs in the background.
     is_detached: bool,
     /// The work of the current command before it asked.
@@ -188,6 +192,7 @@ impl Terminal {
         if self.waiting.is_empty() || is_ahead {
             self.current = None;
             self.waiting.clear();
+            self.failures = Failures::default();
             self.check_at = None;
         }
         self.waiting.extend(commands);
@@ -273,7 +278,21 @@ impl Terminal {
             }
         }
         self.has_failed = output.state == CommandState::Failed;
+        if self.has_failed {
+            self.failures.note(command, &self.waiting);
+        }
         self.current = None;
+        self.report_failures(session, world);
+    }
+
+    /// Names the failed commands, if the block has ended.
+    fn report_failures(&mut self, session: &mut Session, world: &World) {
+        if self.current.is_none()
+            && self.waiting.is_empty()
+            && let Some(lines) = mem::take(&mut self.failures).into_lines()
+        {
+            session.print(EntryLabel::Nothing, lines, world);
+        }
     }
 
     /// Starts the next command, if it is ready. Returns the inputs for the world.
@@ -282,6 +301,7 @@ impl Terminal {
             return Vec::new();
         }
         let inputs = self.start_command(session, world);
+        self.report_failures(session, world);
         if self.waiting.is_empty() {
             self.check_at = None;
         } else if !inputs.is_empty() {
@@ -341,11 +361,15 @@ impl Terminal {
             },
             Plan::Print(lines) => {
                 self.has_failed = lines.iter().any(|line| line.kind == LineKind::Error);
+                if self.has_failed {
+                    self.failures.note(&command, &self.waiting);
+                }
                 session.print(label, lines, world);
             }
             Plan::Script(text) => match script::missing_regions(&text, world) {
                 Some(lines) => {
                     self.has_failed = true;
+                    self.failures.note(&command, &self.waiting);
                     session.print(label, lines, world);
                 }
                 None => {

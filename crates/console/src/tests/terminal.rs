@@ -64,6 +64,25 @@ pub(super) fn user() -> User {
 }
 
 #[test]
+fn a_long_block_ends_with_the_commands_that_failed_out_of_view() {
+    let failing = "nats stream info NOPE";
+    let mut user = user();
+    for later in ["echo a\n".repeat(5), "nats stream ls\n".repeat(5)] {
+        let output = user.enter(&format!("{failing}\n{later}"));
+        assert!(output.ends_with(&format!("This earlier command failed:\n{failing}")), "{output}");
+
+        let output = user.enter(&format!("nats nonsense\n{failing}\n{later}"));
+        assert!(output.ends_with(&format!("including:\nnats nonsense\n{failing}")), "{output}");
+
+        let without_report =
+            [later.clone(), format!("{failing}\necho a"), format!("{failing} || echo b\n{later}")];
+        for block in without_report {
+            assert!(!user.enter(&block).contains("earlier command"), "{block}");
+        }
+    }
+}
+
+#[test]
 fn missing_names_are_chosen_from_a_list() {
     user().follow(&[
         ("nats consumer info", r#"? Select a Stream ["ORDERS"]"#),
