@@ -48,10 +48,12 @@ pub(crate) fn Console() -> impl IntoView {
         Memo::new(move |_| printed.read().keys().next().is_some_and(|first| *first > 0));
     let show_all = move |_| {
         shows_all.set(true);
+        let Some(output) = output.get_untracked() else { return };
         // The button goes, and must not take the focus with it.
-        if let Some(output) = output.get_untracked() {
-            let _ = output.focus();
-        }
+        let _ = output.focus();
+        // The user reads on upwards, so the last of the earlier entries fill the upper half of the view.
+        let from_end = output.scroll_height() - output.scroll_top() + output.client_height() / 2;
+        request_animation_frame(move || output.set_scroll_top(output.scroll_height() - from_end));
     };
     // The number of restored entries that are not drawn, and the others.
     let restored = Memo::new(move |_| {
@@ -66,7 +68,7 @@ pub(crate) fn Console() -> impl IntoView {
         player.with_own_player(|own| {
             let all = own.restored_transcript();
             let earlier = all.len().saturating_sub(max);
-            (earlier, all[earlier..].to_vec())
+            (earlier, Vec::from_iter(all.into_iter().skip(earlier).cloned()))
         })
     });
     let has_earlier = Memo::new(move |_| has_earlier_printed.get() || restored.read().0 > 0);
@@ -101,7 +103,7 @@ pub(crate) fn Console() -> impl IntoView {
         lesson_line.track();
         asked.track();
         restored.track();
-        // A user who has just asked for the earlier entries wants to stay at the top.
+        // A user who has just asked for the earlier entries does not want the latest.
         let has_just_asked = shows_all.get() && showed_all == Some(false);
         if let Some(output) = output.get()
             && !has_just_asked

@@ -90,6 +90,7 @@ test("a long saved console shows its latest commands, and the others on request"
   await button(page, "Show earlier commands").click();
   await expect(restored(page)).toContainText("line-0.");
   await expect(output(page)).toBeFocused();
+  await expect(restored(page).getByText("line-4.", { exact: true })).toBeInViewport();
 });
 
 test("objects keep their contents, and the page says what is left out", async ({ page, context }) => {

@@ -102,9 +102,9 @@ impl Player {
         }
     }
 
-    /// Returns the lines that [`Self::restore_console`] has restored, as far as this branch has their inputs.
-    pub fn restored_transcript(&self) -> &[TranscriptEntry] {
-        self.playback.timeline.restored_transcript()
+    /// Returns the lines that [`Self::restore_console`] has restored, up to the moment that is shown.
+    pub fn restored_transcript(&self) -> Vec<&TranscriptEntry> {
+        self.playback.timeline.reached_transcript()
     }
 
     /// Returns a number that grows with each line and each file that the user gives to the console.

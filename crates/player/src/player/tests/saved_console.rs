@@ -66,7 +66,7 @@ fn restored(player: &Player) -> Player {
 /// Returns the lines above those that were typed since the last reload, as one text.
 fn restored_text(player: &Player) -> String {
     let text = |entry: &TranscriptEntry| format!("{}\n{}\n", entry.typed, entry.output);
-    player.restored_transcript().iter().map(text).collect()
+    player.restored_transcript().into_iter().map(text).collect()
 }
 
 fn shared(player: &Player) -> (Player, String) {
@@ -107,7 +107,7 @@ fn history_transcript_contexts_and_files_outlive_several_reloads() {
     type_lines(&mut player, &lines);
     let mut again = restored(&restored(&player));
     assert_eq!(again.console_history(), lines);
-    assert_eq!(again.restored_transcript(), captured(&player).console.transcript);
+    assert_eq!(again.restored_transcript(), Vec::from_iter(&captured(&player).console.transcript));
     assert_eq!(again.restored_transcript().len(), lines.len());
     assert_eq!(again.playback.inputs(), player.playback.inputs(), "no line has run again");
     for line in ["nats context ls", "nats stream ls --names", "cat s.json", "nats context previous"]
@@ -275,6 +275,29 @@ fn a_restored_line_goes_and_returns_with_its_action() {
     again.complete(PlayerCommand::First);
     type_lines(&mut again, &["nats kv add other"]);
     assert_eq!(restored_text(&again), "", "the new run has none of those commands");
+}
+
+#[test]
+fn restored_lines_follow_the_timeline_and_are_saved_at_any_moment() {
+    let mut player = open_playground("empty");
+    type_lines(&mut player, &["nats kv add one"]);
+    let after_first = player.world().now();
+    type_lines(&mut player, &["sleep 1", "nats kv add two"]);
+    let end = player.world().now();
+    let mut again = restored(&player);
+    let whole = restored_text(&again);
+    assert_contains(&whole, "kv add two");
+
+    again.complete(PlayerCommand::First);
+    assert_eq!(restored_text(&again), "");
+    again.complete(PlayerCommand::SeekTime(after_first));
+    let text = restored_text(&again);
+    assert!(text.contains("kv add one") && !text.contains("kv add two"), "{text}");
+
+    for mut rewound in [restored(&again), again] {
+        rewound.complete(PlayerCommand::SeekTime(end));
+        assert_eq!(restored_text(&rewound), whole);
+    }
 }
 
 #[test]

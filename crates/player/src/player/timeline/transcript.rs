@@ -39,6 +39,18 @@ impl Timeline {
         &self.branches[self.branch().0].restored_transcript
     }
 
+    /// Returns those of the saved lines whose inputs the world has reached.
+    pub(crate) fn reached_transcript(&self) -> Vec<&TranscriptEntry> {
+        let transcript = self.restored_transcript();
+        if transcript.is_empty() {
+            return Vec::new();
+        }
+        let inputs = self.inputs();
+        let applied = inputs.partition_point(|logged| logged.position < self.world().position());
+        let actions = count_actions(&inputs[..applied]);
+        transcript.iter().filter(|entry| entry.actions <= Some(actions)).collect()
+    }
+
     /// Gives each branch those of the saved lines whose inputs it has.
     pub(crate) fn restore_transcript(&mut self, mut transcript: Vec<TranscriptEntry>) {
         let all = count_actions(self.inputs());
