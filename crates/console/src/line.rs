@@ -85,6 +85,11 @@ impl Line {
         Self { kind: LineKind::Error, prefix, ..Self::plain(format!("{prefix}{text}")) }
     }
 
+    /// Creates a line that repeats a failed command, in the style of an error.
+    pub(crate) fn failed_command(text: String) -> Self {
+        Self { kind: LineKind::Error, ..Self::plain(text) }
+    }
+
     /// Creates a remark of this console.
     pub(crate) fn hint(text: impl Into<String>) -> Self {
         Self { kind: LineKind::Hint, ..Self::plain(text) }

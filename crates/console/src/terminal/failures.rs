@@ -1,4 +1,4 @@
-//! Names the failed commands of a block at its end, when their errors have scrolled out of view.
+//! Names the failed commands of a block at its end, when an error has scrolled out of view.
 
 use std::collections::VecDeque;
 
@@ -8,9 +8,9 @@ use crate::line::Line;
 /// The number of later commands from which an error is taken to be out of view.
 const MIN_LATER_COMMANDS: usize = 5;
 /// The most commands that are named.
-const MAX_NAMED: usize = 3;
+const MAX_NAMED: usize = 5;
 
-/// The texts of a block's first failed commands.
+/// The texts of a block's failed commands. A block whose errors all stay in view has none.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Failures(Vec<String>);
 
@@ -18,7 +18,8 @@ impl Failures {
     /// Notes that `command` has failed, unless the block expects that with `||`.
     pub(super) fn note(&mut self, command: &Command, later: &VecDeque<Command>) {
         let is_expected = later.front().is_some_and(|next| next.needs_success == Some(false));
-        if !is_expected && later.len() >= MIN_LATER_COMMANDS && self.0.len() < MAX_NAMED {
+        let has_error_out_of_view = !self.0.is_empty() || later.len() >= MIN_LATER_COMMANDS;
+        if has_error_out_of_view && !is_expected {
             self.0.push(command.text.clone());
         }
     }
@@ -27,9 +28,11 @@ impl Failures {
     pub(super) fn into_lines(self) -> Option<Vec<Line>> {
         let heading = match self.0.len() {
             0 => return None,
-            1 => "This earlier command failed:",
-            _ => "Several earlier commands failed, including:",
+            1 => "This earlier command failed:".to_owned(),
+            2..=MAX_NAMED => "These earlier commands failed:".to_owned(),
+            count => format!("These are the first of {count} earlier commands that failed:"),
         };
-        Some([Line::hint(heading)].into_iter().chain(self.0.into_iter().map(Line::plain)).collect())
+        let named = self.0.into_iter().take(MAX_NAMED).map(Line::failed_command);
+        Some([Line::hint(heading)].into_iter().chain(named).collect())
     }
 }

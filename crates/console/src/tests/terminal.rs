@@ -71,8 +71,15 @@ fn a_long_block_ends_with_the_commands_that_failed_out_of_view() {
         let output = user.enter(&format!("{failing}\n{later}"));
         assert!(output.ends_with(&format!("This earlier command failed:\n{failing}")), "{output}");
 
-        let output = user.enter(&format!("nats nonsense\n{failing}\n{later}"));
-        assert!(output.ends_with(&format!("including:\nnats nonsense\n{failing}")), "{output}");
+        let output = user.enter(&format!("nats nonsense\n{later}{failing}\necho a"));
+        assert!(output.ends_with(&format!("failed:\nnats nonsense\n{failing}")), "{output}");
+
+        let output = user.enter(&format!("{}{later}", format!("{failing}\n").repeat(7)));
+        let named = format!("\n{failing}").repeat(5);
+        assert!(
+            output.ends_with(&format!("of 7 earlier commands that failed:{named}")),
+            "{output}"
+        );
 
         let without_report =
             [later.clone(), format!("{failing}\necho a"), format!("{failing} || echo b\n{later}")];
