@@ -29,6 +29,8 @@ pub struct ConsoleEntry {
     pub is_python: bool,
     /// The file that it wrote with `>`.
     pub written: Option<Arc<File>>,
+    /// The time at which a handler was last seen to finish.
+    pub(super) noticed_end: Option<Time>,
     pub(super) kind: EntryKind,
 }
 
@@ -168,7 +170,17 @@ impl ConsoleEntry {
         let line = line.trim().to_owned();
         let position = world.position();
         let at = world.now();
-        Self { line, client, position, at, is_answer: false, is_python: false, written: None, kind }
+        Self {
+            line,
+            client,
+            position,
+            at,
+            is_answer: false,
+            is_python: false,
+            written: None,
+            noticed_end: None,
+            kind,
+        }
     }
 
     /// Returns the client to show as the prompt, and the rest of the line. A line such as `bob> nats …` names
@@ -213,6 +225,15 @@ impl ConsoleEntry {
     /// Returns whether it is a command that sends messages, and was seen to be complete by this position.
     pub(super) const fn has_ended_by(&self, position: u64) -> bool {
         matches!(&self.kind, EntryKind::Handler { finished: Some((noticed, _)), .. } if *noticed <= position)
+    }
+
+    /// Returns a time by which the output was complete; `None` if the command may print more.
+    pub const fn ended_at(&self) -> Option<Time> {
+        match self.kind {
+            EntryKind::Fixed(_) | EntryKind::Applied(_) => Some(self.at),
+            EntryKind::Handler { finished: Some(_), .. } => self.noticed_end,
+            EntryKind::Handler { finished: None, .. } => None,
+        }
     }
 
     /// Returns whether the world has reached the line at a position.

@@ -363,10 +363,12 @@ impl Session {
                 return inputs;
             }
             if let Some(output) = self.output_if_interrupted(entry, world)
-                && let EntryKind::Handler { finished, .. } =
-                    &mut Arc::make_mut(&mut self.entries[index]).kind
+                && let ConsoleEntry {
+                    kind: EntryKind::Handler { finished, .. }, noticed_end, ..
+                } = Arc::make_mut(&mut self.entries[index])
             {
                 *finished = Some((world.position(), output));
+                *noticed_end = Some(world.now());
                 return Vec::new();
             }
         }

@@ -105,16 +105,14 @@ impl Session {
                 }
                 _ => None,
             };
-            let EntryKind::Handler { ops, finished, .. } =
-                &mut Arc::make_mut(&mut self.entries[index]).kind
-            else {
-                continue;
-            };
+            let entry = Arc::make_mut(&mut self.entries[index]);
+            let EntryKind::Handler { ops, finished, .. } = &mut entry.kind else { continue };
             for (issued, ended) in ops.iter_mut().rev().zip(ends) {
                 issued.ended = ended;
             }
             if matches!(output.state, CommandState::Done | CommandState::Failed) {
                 *finished = Some((world.position(), output));
+                entry.noticed_end = Some(world.now());
             } else if let Some(issued) = asked {
                 ops.push(issued);
                 inputs.extend(output.next);

@@ -14,6 +14,7 @@ use windtunnel_console::{
     CommandState, ConsoleEntry, LineHistory, Output, Session, Terminal, abridged,
 };
 use windtunnel_engine::client::object::File;
+use windtunnel_engine::kernel::Time;
 use windtunnel_engine::world::Input;
 use windtunnel_model::{Caption, CaptionSpan};
 
@@ -91,7 +92,12 @@ pub(super) fn transcript(
     let kept = if has_only_code && let Some(first) = first_reply { first } else { positions.len() };
 
     let to_run: Vec<&str> = terminal.commands_to_run().chain(runner.waiting_texts()).collect();
-    let remark = |output| TranscriptEntry { typed: String::new(), output, actions: Some(kept) };
+    let remark = |output| TranscriptEntry {
+        typed: String::new(),
+        output,
+        actions: Some(kept),
+        printed_by: None,
+    };
     let mut remarks = Vec::new();
     if !to_run.is_empty() {
         remarks.push(remark(format!("{NOT_RUN}\n{}", to_run.join("\n"))));
@@ -102,14 +108,19 @@ pub(super) fn transcript(
     }
     let typed = console.entries().iter().rev().map(|entry| {
         let actions = positions.partition_point(|position| *position < entry.inputs_end());
-        as_plain_text(entry, console.render(entry, world), actions)
+        as_plain_text(entry, console.render(entry, world), actions, world.now())
     });
     let restored = timeline.restored_transcript().iter().rev().cloned();
     let all = remarks.into_iter().rev().chain(typed).chain(restored);
     recent_transcript(all.filter(|entry| entry.actions <= Some(kept)))
 }
 
-fn as_plain_text(entry: &ConsoleEntry, output: Output, actions: usize) -> TranscriptEntry {
+fn as_plain_text(
+    entry: &ConsoleEntry,
+    output: Output,
+    actions: usize,
+    now: Time,
+) -> TranscriptEntry {
     let typed = match entry.prompt() {
         (_, "") => String::new(),
         (_, line) if entry.is_answer => format!("? {line}"),
@@ -120,7 +131,8 @@ fn as_plain_text(entry: &ConsoleEntry, output: Output, actions: usize) -> Transc
     if !has_ended {
         output = format!("{}\n{NOT_ENDED}", output.trim_end()).trim_start_matches('\n').to_owned();
     }
-    TranscriptEntry { typed, output, actions: Some(actions) }
+    let printed_by = Some(entry.ended_at().unwrap_or(now));
+    TranscriptEntry { typed, output, actions: Some(actions), printed_by }
 }
 
 /// Returns the caption for the console's open question, unless the user has turned to something else.

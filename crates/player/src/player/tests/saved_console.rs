@@ -1,6 +1,8 @@
 //! Saved work keeps the console and the contents of objects. It also knows which files came from the
 //! user's computer, so that no link is made without the sender's consent.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 use windtunnel_engine::client::object::{Content, File};
 use windtunnel_query::stores::files::describe_missing;
@@ -259,7 +261,10 @@ fn a_history_beyond_the_limit_is_reported_and_keeps_its_short_lines() {
 fn a_restored_line_goes_and_returns_with_its_action() {
     let mut player = open_playground("empty");
     let removal = "nats stream rm MINE -f";
-    type_lines(&mut player, &["nats stream add MINE --subjects a --defaults", "ls", removal]);
+    type_lines(
+        &mut player,
+        &["nats stream add MINE --subjects a --defaults", "sleep 1", "ls", removal],
+    );
     let mut again = restored(&restored(&player));
     let whole = restored_text(&again);
     assert_contains(&whole, removal);
@@ -282,11 +287,10 @@ fn restored_lines_follow_the_timeline_and_are_saved_at_any_moment() {
     let mut player = open_playground("empty");
     type_lines(&mut player, &["nats kv add one"]);
     let after_first = player.world().now();
-    type_lines(&mut player, &["sleep 1", "nats kv add two"]);
-    let end = player.world().now();
+    type_lines(&mut player, &["sleep 1", "nats kv add two", "sleep 1", "echo last"]);
     let mut again = restored(&player);
     let whole = restored_text(&again);
-    assert_contains(&whole, "kv add two");
+    assert_contains(&whole, "echo last");
 
     again.complete(PlayerCommand::First);
     assert_eq!(restored_text(&again), "");
@@ -295,9 +299,39 @@ fn restored_lines_follow_the_timeline_and_are_saved_at_any_moment() {
     assert!(text.contains("kv add one") && !text.contains("kv add two"), "{text}");
 
     for mut rewound in [restored(&again), again] {
-        rewound.complete(PlayerCommand::SeekTime(end));
+        rewound.complete(PlayerCommand::Last);
         assert_eq!(restored_text(&rewound), whole);
     }
+}
+
+#[test]
+fn a_restored_line_shows_an_ack_only_from_the_moment_of_its_arrival() {
+    let mut player = open_playground("empty");
+    let block = "nats stream add S --subjects s --defaults\nnats pub s a -J\nnats pub s b -J";
+    type_lines(&mut player, &[block]);
+    let mut again = restored(&player);
+    let acks = |text: &str| text.matches("Stored in Stream").count();
+    let mut seen = BTreeSet::new();
+    for _ in 0..12 {
+        let live = player.playback.console_output();
+        let live: String = live.iter().map(|(_, output)| output.text()).collect();
+        assert_eq!(again.world().position(), player.world().position());
+        assert_eq!(acks(&restored_text(&again)), acks(&live), "{}", restored_text(&again));
+        seen.insert(acks(&live));
+        for player in [&mut player, &mut again] {
+            player.complete(PlayerCommand::StepBack);
+        }
+    }
+    assert_eq!(Vec::from_iter(seen), [0, 1, 2]);
+
+    again.complete(PlayerCommand::Last);
+    assert_eq!(acks(&restored_text(&again)), 2);
+    let mut forked = again;
+    while acks(&restored_text(&forked)) == 2 {
+        forked.complete(PlayerCommand::StepBack);
+    }
+    type_lines(&mut forked, &["fault crash cli", "sleep 5"]);
+    assert_eq!(acks(&restored_text(&forked)), 1, "this branch never gets the second ack");
 }
 
 #[test]
@@ -332,6 +366,10 @@ fn commands_that_a_reload_cuts_off_are_named() {
     player.dispatch(PlayerCommand::Interrupt);
     player.type_text("nats pub a b --count 100 --sleep 10s");
     assert_contains(&restored_text(&restored(&player)), "had not ended");
+    for _ in 0..20 {
+        player.tick(16.0);
+        assert_contains(&restored_text(&restored(&player)), "had not ended");
+    }
 }
 
 #[test]

@@ -89,6 +89,7 @@ impl BranchState {
         let mut fork = Self { index: self.index.fork(position), left_at: end.at, ..self.clone() };
         fork.console.forget_after(position);
         transcript::truncate(&mut fork.restored_transcript, inputs);
+        fork.restored_transcript.retain(|entry| entry.printed_by <= Some(end.at));
         fork.moments.truncate(end);
         fork.presses.truncate(end);
         fork.samples.truncate(end);

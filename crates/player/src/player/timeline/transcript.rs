@@ -2,7 +2,7 @@
 //! other line: a branch without a command's inputs does not have that command.
 
 use serde::{Deserialize, Serialize};
-use windtunnel_engine::kernel::LoggedInput;
+use windtunnel_engine::kernel::{LoggedInput, Time};
 use windtunnel_engine::world::Input;
 
 use super::Timeline;
@@ -18,6 +18,8 @@ pub struct TranscriptEntry {
     /// The number of the run's actions up to its own last one. Unlike a position, that is the same in another
     /// engine. Version 2.2 saved none.
     pub(crate) actions: Option<usize>,
+    /// A time by which the command had printed `output`. Version 2.2 saved none.
+    pub(crate) printed_by: Option<Time>,
 }
 
 /// Returns the number of inputs that are not replies of programs.
@@ -39,16 +41,18 @@ impl Timeline {
         &self.branches[self.branch().0].restored_transcript
     }
 
-    /// Returns those of the saved lines whose inputs the world has reached.
+    /// Returns those of the saved lines whose output is complete at the moment that is shown.
     pub(crate) fn reached_transcript(&self) -> Vec<&TranscriptEntry> {
-        let transcript = self.restored_transcript();
-        if transcript.is_empty() {
-            return Vec::new();
+        let (transcript, world) = (self.restored_transcript(), self.world());
+        // At the end of the branch, lines may have been typed in the idle time after the last event.
+        if transcript.is_empty() || self.at_head() {
+            return transcript.iter().collect();
         }
-        let inputs = self.inputs();
-        let applied = inputs.partition_point(|logged| logged.position < self.world().position());
-        let actions = count_actions(&inputs[..applied]);
-        transcript.iter().filter(|entry| entry.actions <= Some(actions)).collect()
+        let actions = count_actions(self.inputs_before(world.position()));
+        let is_reached = |entry: &&TranscriptEntry| {
+            entry.actions <= Some(actions) && entry.printed_by <= Some(world.now())
+        };
+        transcript.iter().filter(is_reached).collect()
     }
 
     /// Gives each branch those of the saved lines whose inputs it has.
