@@ -21,8 +21,9 @@ pub fn diagnose_session<'a>(
     world: &World,
     facts: &Facts,
 ) -> Option<(&'a ConsoleEntry, Diagnosis)> {
-    let visible =
-        session.entries().iter().rev().filter(|entry| entry.is_visible_at(world.position()));
+    // The console's own remarks, such as the list of a block's failures, have no typed line.
+    let typed = session.entries().iter().rev().filter(|entry| !entry.line.is_empty());
+    let visible = typed.filter(|entry| entry.is_visible_at(world.position()));
     let mut later_lines: Vec<&str> = Vec::new();
     for entry in visible.take(MAX_DIAGNOSED_LINES) {
         // If a line was entered twice, only the later entry counts.

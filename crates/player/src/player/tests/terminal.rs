@@ -279,3 +279,13 @@ fn a_fault_is_not_in_the_console_before_it_has_happened() {
     player.complete(PlayerCommand::SeekPosition(before));
     assert_eq!(player.playback.console_output().len(), 1);
 }
+
+#[test]
+fn the_list_of_a_blocks_failures_does_not_hide_the_diagnosis_of_its_last_line() {
+    let mut player = open_playground("empty");
+    player.type_text(&format!("nats nonsense\n{}nats pub nowhere a -J", "echo a\n".repeat(5)));
+    await_prompt(&mut player);
+    player.watch();
+    assert_contains(&player.last_output().text(), "earlier commands failed");
+    assert!(player.playback.console_diagnosis().is_some());
+}
