@@ -30,7 +30,8 @@ impl Failures {
             0 => return None,
             1 => "This earlier command failed:".to_owned(),
             2..=MAX_NAMED => "These earlier commands failed:".to_owned(),
-            count => format!("These are the first of {count} earlier commands that failed:"),
+            // No one waits for a command in the background, so its failure is not counted.
+            count => format!("At least {count} earlier commands failed, including:"),
         };
         let named = self.0.into_iter().take(MAX_NAMED).map(Line::failed_command);
         Some([Line::hint(heading)].into_iter().chain(named).collect())

@@ -77,7 +77,7 @@ fn a_long_block_ends_with_the_commands_that_failed_out_of_view() {
         let output = user.enter(&format!("{}{later}", format!("{failing}\n").repeat(7)));
         let named = format!("\n{failing}").repeat(5);
         assert!(
-            output.ends_with(&format!("of 7 earlier commands that failed:{named}")),
+            output.ends_with(&format!("At least 7 earlier commands failed, including:{named}")),
             "{output}"
         );
 
