@@ -51,7 +51,7 @@ pub(crate) fn Console() -> impl IntoView {
         let Some(output) = output.get_untracked() else { return };
         // The button goes, and must not take the focus with it.
         let _ = output.focus();
-        // The user reads on upwards, so the last of the earlier entries fill the upper half of the view.
+        // Keep the user's place: the entries that were at the top move to the middle of the view.
         let from_end = output.scroll_height() - output.scroll_top() + output.client_height() / 2;
         request_animation_frame(move || output.set_scroll_top(output.scroll_height() - from_end));
     };

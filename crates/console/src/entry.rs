@@ -29,7 +29,7 @@ pub struct ConsoleEntry {
     pub is_python: bool,
     /// The file that it wrote with `>`.
     pub written: Option<Arc<File>>,
-    /// The time at which a handler was last seen to finish.
+    /// The time at which `finished` of an [`EntryKind::Handler`] was last set.
     pub(super) noticed_end: Option<Time>,
     pub(super) kind: EntryKind,
 }
